@@ -115,15 +115,18 @@ def _is_any_only_heard(snapshot: Snapshot, missing: list[SentinelView]) -> bool:
 
 def _remedy_for_missing(snapshot: Snapshot, missing: list[SentinelView]) -> str:
     stalled = [view for view in missing if view.error_kind == ErrorKind.NO_REPLY]
-    accept = f"To accept that fewer answer, set min_sentinels={len(snapshot.reachable_sentinels)}."
+    answering = len(snapshot.reachable_sentinels)
+    # Without a majority, the next run would only be refused for another reason.
+    accept = f" To accept that fewer answer, set min_sentinels={answering}." * (answering > len(missing))
     if stalled == missing:
-        return f"{STALLED_SENTINEL} {accept}"
+        return STALLED_SENTINEL + accept
     peers = (row for view in snapshot.monitoring_sentinels for row in view.peers)
     rows = [row for row in peers if not row.down and row.last_ok_ping_ms < DEAD_AFTER_MS]
     if all(any(snapshot.same(row.address, it.address) for row in rows) for it in missing):
-        return f"{REACH_IT} {accept}"
+        return REACH_IT + accept
     return (f"{STALLED_SENTINEL} " if stalled else "") + (
-        f"Start it, or check its bind and firewall. {accept} If it is gone for good, {FORGET}."
+        f"Start {'each' if missing[1:] else 'it'}, or check its bind and firewall.{accept}"
+        f" If it is gone for good, {FORGET}."
     )
 
 

@@ -119,7 +119,8 @@ SECTIONS = (
                 "A Sentinel does not answer.",
                 "Check that this Sentinel is running and reachable. Behind NAT, set `address_map`.",
                 rare="If only other hosts reach it, [run there](../guides/connecting.md#run-on-another-host). A "
-                "connection that closes without an answer means TLS, or a proxy with no server behind it.",
+                "connection that closes without an answer means TLS, or a proxy with no server behind it. A "
+                "Sentinel with `resolve-hostnames` stalls while a DNS look-up is slow.",
             ),
             "sentinel_auth": Row(
                 "A Sentinel needs a password, or rejected the one that was given.",

@@ -49,7 +49,7 @@ def wait_for(snapshot: Snapshot, outage: Outage, refused_s: float, time_left_s: 
     """
     if snapshot.info_cache.is_unreadable:
         return None
-    absent = f"the master {outage.master.address} does not answer, but may only be restarting"
+    absent = f"the master {outage.master.address} may only be restarting"
     restart_left_s = MAX_RESTART_S - refused_s
     if not outage.why_not_replaced:
         stale = outage.why_stale_successor and f". Sentinel may promote a stale replica: {outage.why_stale_successor}"

@@ -142,7 +142,7 @@ def _remedy(server: NodeView | SentinelView, code: str) -> str:
     if may_need_tls(server):
         return f"Set tls=true and ca_certs. {_CLIENT_CERTIFICATE}"
     if MAY_LACK_TLS in (server.error or ""):
-        return "If it has no TLS on this port, turn off tls or sentinel_tls. Otherwise it may be stalled."
+        return "Use its TLS port, or turn off tls or sentinel_tls. If this is its TLS port, it may be stalled."
     if server.error_kind == ErrorKind.NO_REPLY:
         return STALLED_SENTINEL if isinstance(server, SentinelView) else _STALLED_NODE
     if isinstance(server, SentinelView) and code == "unreachable":

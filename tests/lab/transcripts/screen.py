@@ -19,6 +19,12 @@ _OF_ANSIBLE = (
 )
 _PROGRESS = r" +\d+\.\d+ s  .*\n"
 """Live progress. Which of these lines appear depends on how long a step takes."""
+_IF_BUSY = (
+    r"\[WARNING\]: a Sentinel took an extra .*\n",
+    r"note +see \d warnings? above\n",
+    r"note .*(latency is too high|may exceed its forecast).*\n",
+)
+"""What any switchover may add on a busy machine."""
 _WRAPPED = r"^( +ansible.*\n)|\n {9,}(?![ ]|What to do|Related|The same|ansible)"
 """A command to paste, or a line break inside a finding. Where a line breaks depends on the length of its numbers."""
 _VARYING = (
@@ -30,7 +36,8 @@ _VARYING = (
     (r"(?<=cannot be resolved: )[\w ]+", "<reason>"),
     (r'"port": \d+', '"port": 6379'),
     (r"/\S+/redis-ha-lab-\w+", "/etc/redis"),
-    (r"(?<=to one of ).*", "<the Sentinels>"),
+    # Sentinel drops this flag for a moment each time that it tries to connect.
+    ("disconnected,", ""),
 )
 
 
@@ -49,7 +56,7 @@ def last_error(output: str) -> str:
 
 def transcript(command: str, status: int, output: str) -> str:
     """The command, all that the collection has printed, and the exit status."""
-    for pattern in (*_OF_ANSIBLE, _PROGRESS):
+    for pattern in (*_OF_ANSIBLE, _PROGRESS, *_IF_BUSY):
         output = re.sub(f"^{pattern}", "", output, flags=re.MULTILINE)
     output = re.sub(r"^fatal: \[.*?\]: FAILED! => (.*)", _failure, output, flags=re.MULTILINE)
     output = re.sub(_WRAPPED, lambda found: found[1] or " ", output, flags=re.MULTILINE)

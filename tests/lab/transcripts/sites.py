@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import random
+import re
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -51,13 +52,14 @@ class Site:
         return status, output.replace(str(self.workspace.home), "~").replace(str(self.workspace.folder), ".")
 
     def wait_for_flag(self, server: Process, flag: str) -> None:
-        """Wait until every running Sentinel has a flag for a server."""
+        """Wait until every running Sentinel has a flag for a server, and has missed several of its replies."""
 
         def has_flag(sentinel: Process) -> bool:
             with sentinel.client() as client:
                 rows = [client.sentinel_master("mymaster"), *client.sentinel_slaves("mymaster")]
                 rows += client.sentinel_sentinels("mymaster")
-            return any(row["port"] == server.port and flag in row["flags"] for row in rows)
+            silent = (row for row in rows if row["port"] == server.port and row["last-ok-ping-reply"] > 3000)
+            return any(flag in row["flags"] for row in silent)
 
         running = [it for it in self.deployment.sentinels if it.alive]
         self.deployment.wait_for(lambda: all(map(has_flag, running)), 60, f"the flag {flag}")
@@ -102,6 +104,10 @@ def healthy(workspace: Workspace) -> Iterator[Site]:
     """The nodes have a password, and the Sentinels have none. An application is connected."""
     with _site(workspace) as site, site.deployment.master().client() as application:
         application.set("key", "value")
+        asked = ("CLIENT", "LIST", "ID", application.client_id())
+        application.get("key")
+        master = site.deployment.master()
+        site.deployment.wait_for(lambda: not re.search(" idle=[01] ", master.command(*asked)), 30, "an idle client")
         yield site
 
 

@@ -53,7 +53,7 @@ CAUSES = {
     "writable-replicas": "replica-read-only no",
     "replica-down": "does not answer|cannot be taken down",
     "sentinel-down": "Connection refused",
-    "master-dead": "Connection refused|does not answer. Before",
+    "master-dead": "does not answer",
 }
 """The beginning of a situation's name -> a pattern that matches each time that its cause is told."""
 
