@@ -410,5 +410,8 @@ def test_writes_to_a_restarted_replica_are_reported_if_sentinel_promotes_another
     world = at_distance(round_trip_s)
     world.faults.append(Fault("run", TRIGGER, action=lambda: world.restart(world.nodes[R], None, [("history-x", 0.0)])))
     result = run(world, target=R)
+    # If every node has copied the empty one, the run promotes none of them, and Sentinel fails over later.
+    assert any(node.master is None for node in world.nodes.values()) or "all data may be lost" in result["msg"]
+    world.advance(60)
     assert world.lost() > 0
     assert result["lossless"] is False
