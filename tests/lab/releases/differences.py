@@ -109,7 +109,7 @@ FIXES = (
     UpgradeStep(V1_4, "goes on once one rewrite", ("a maintenance of a replica that always *",)),
     UpgradeStep(V1_4, "no longer passed over for a routine rewrite", ("a routine rewrite *",)),
     UpgradeStep(V1_4, "a `restart` goes on", ("a restart on a shared machine",)),
-    UpgradeStep(V1_4, "no longer replaces a host's value", ("values that a hook *",), ("east3 reads *",)),
+    UpgradeStep(V1_4, "no longer replaces a host's value", ("values that a hook *",), ("east3 reads is_master: *",)),
     UpgradeStep(V1_5, "replaces an earlier small number", ("a new weight *",), ("east3 reads *",)),
     UpgradeStep(V1_5, "also copies it to `localhost`", ("a role's fact *",), ("status: 2 -> 0", "*: None -> *")),
 )
