@@ -311,8 +311,8 @@ def _if_loading(snapshot: Snapshot) -> str:
     master = snapshot.node(snapshot.master_address)
     if master is not None and master.config.get("appendonly") == "yes":
         return Remedy(
-            "Wait: the master is loading its append-only file, and then the replicas resync from it. If that file may"
-            " have lost data, run at once:",
+            "Wait: the master is loading its append-only file, and then the replicas resync from it. They lose any"
+            " last writes that a host crash has cut off. If the file may lack most of the data, run at once:",
             recover_command(snapshot),
         )
     return Remedy(
