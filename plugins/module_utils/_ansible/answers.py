@@ -141,6 +141,9 @@ def _health(result: Result, params: Result) -> str:
         # The name of a check says neither where nor why.
         worst = next(it for status in ("critical", "warning") for it in result["checks"] if it["status"] == status)
         found += f". Worst finding: {worst['detail'].rstrip('.')}"
+        if result["state"].get("name") == "master_unreachable":
+            # The master denies us access, so its health is not known.
+            return f"{params['master_name']} could not be checked: {worst['detail'].rstrip('.')}. {worst['remedy']}"
     # Before a move, the fence of an interrupted run is only a warning. A master that refuses writes is not healthy all
     # the same.
     passed = "has no critical finding" if first else "is healthy"

@@ -25,7 +25,7 @@ from .._model.identity import holds_data, own_nodes
 from .._model.request import Request
 from .._model.snapshot import Snapshot
 from .._model.wording import counted, joined, joined_by_fault
-from .._state.access import access_check, is_outside_network, outside_network_check
+from .._state.access import access_check, is_outside_network, node_check, outside_network_check
 from .._state.deployment_state import DeploymentState, Situation, deployment_state
 from .._state.eligibility import assess_replicas
 from .._state.lost_master import why_replicas_may_be_older
@@ -255,8 +255,14 @@ def _once_per_unqueried_node(snapshot: Snapshot, checks: Sequence[Check]) -> lis
         if all((node.address, check.remedy) in told for node in nodes):
             marked[index] = replace(check, caused_by=told[nodes[0].address, check.remedy])
             continue
-        if nodes[0].error_code != "unreachable" and check.detail == access_check(nodes[0]).detail:
-            nodes = [node for node in snapshot.nodes if node.error == nodes[0].error]
+        alike = [node for node in snapshot.nodes if node.error == nodes[0].error]
+        says_no_more = len(alike) == len(snapshot.nodes) or check.detail == access_check(nodes[0]).detail
+        if (
+            nodes[0].error_code != "unreachable"
+            and says_no_more
+            and check.remedy == node_check(snapshot, nodes[0]).remedy
+        ):
+            nodes = alike
             marked[index] = replace(check, detail=joined_by_fault(access_check(node).detail for node in nodes))
         told.update({(node.address, check.remedy): check.name for node in nodes})
     return marked

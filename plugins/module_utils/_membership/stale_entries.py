@@ -276,7 +276,7 @@ def _replica_remedy(snapshot: Snapshot, replica: Address, selection: Selection) 
     listed = {row.address for _view, row in snapshot.rows(replica)}
     others = sorted(listed - selection.servers)
     if not others or not selection.servers & snapshot.aliases(replica):
-        return "Remove it with the module replica (state=absent)."
+        return f"Stop it first, or detach it with the module redis_ha.sentinel.replica: address={replica} state=absent."
     if len(listed) > 1:
         return f"It still announces the address to forget. {announce_remedy(snapshot, others[0])} Then run this again."
     return (

@@ -10,6 +10,9 @@ from __future__ import annotations
 
 from .text_enum import TextEnum
 
+DENIES_ACCESS = "cannot be queried: "
+"""How a message describes a node with the condition ``no_access``, before its error."""
+
 
 class Condition(TextEnum):
     """A node's diagnosis, such as ``in_sync`` or ``link_down``. Of several symptoms, only the cause is named."""

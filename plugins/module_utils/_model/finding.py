@@ -104,7 +104,8 @@ def refuse(checks: Sequence[Check], consequences: Sequence[Check] = ()) -> Refus
     ``consequences`` are findings that merely follow from those failures. They are listed in the result key
     ``seen.reasons``, but not in the message.
     """
-    remedies = list(dict.fromkeys(check.remedy for check in checks if check.remedy))
+    given = dict.fromkeys(check.remedy for check in checks)
+    remedies = [it for it in given if not any(it in other and it != other for other in given)]
     return RefusedError(
         checks[0].name,
         joined_by_fault(check.detail for check in checks),

@@ -23,13 +23,14 @@ LOAD_CERTIFICATE = (
     "path is the same, and restart the Sentinels one at a time."
 )
 
-# The action plugins replace the next six texts by what fits the way in which the run was started.
+# The action plugins replace the next seven texts by what fits the way in which the run was started.
 NAME_A_SENTINEL = "Name a Sentinel with sentinels=HOST:26379, or export REDIS_SENTINELS."
 GIVE_PASSWORD = "Export {exported}, or set {option}."
 CORRECT_PASSWORD = "Correct {exported} or {option}. For an ACL user, also check {user}."
 DROP_PASSWORD = "The server has no password, so leave out {exported} and {option}."
 CHECK_ADDRESS = "Check the address and port: Sentinels usually use 26379."
 DELEGATE = "(delegate_to)"
+FOR_A_DRAIN = "(for a drain, master_names)"
 
 LOGIN_NAMES = {
     "node": {"user": "redis_username", "option": "redis_password", "exported": "REDIS_PASSWORD"},
@@ -105,7 +106,7 @@ DEAD_MASTER = (
 FORGET = "run redis_ha.sentinel.forget with its address in servers"
 """How to let the Sentinels forget a server that is gone for good. The module refuses whenever a reset would do harm."""
 
-_ONE_LOGIN = "If the masters' passwords differ, make a run for each, with master_name (for a drain, master_names)."
+_ONE_LOGIN = f"If passwords differ, make a run for each master, with master_name {FOR_A_DRAIN}."
 ANNOUNCE_SENTINEL = (
     "If a Sentinel is listed at an address where it does not listen, set sentinel announce-ip or bind-source-addr in"
     " its file, and restart it."

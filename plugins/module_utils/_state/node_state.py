@@ -13,7 +13,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 from .._model.address import Address
-from .._model.condition import Condition
+from .._model.condition import DENIES_ACCESS, Condition
 from .._model.errors import ErrorKind
 from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import is_foreign, is_unresolved, may_follow_our_node, written_apart
@@ -281,7 +281,7 @@ def _unreachable_state(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -
         # A forwarded port accepts connections, and closes them when it finds that the server is gone.
         node = replace(node, error="the connection is closed before the TLS handshake ends", error_code="unreachable")
     if node.error_code not in ("", "unreachable") or node.error_kind == ErrorKind.PROTECTED_MODE:
-        return NodeState(node.address, Condition.NO_ACCESS, f"cannot be queried: {node.error}")
+        return NodeState(node.address, Condition.NO_ACCESS, f"{DENIES_ACCESS}{node.error}")
     loading = "; it was last seen loading its data" * was_last_seen_loading(snapshot, node.address)
     if not witness:
         since_ms = silence_ms(snapshot, node.address) or 0

@@ -14,7 +14,7 @@ from typing import Any
 
 from .._checks.diagnosis import diagnose
 from .._model.address import Address
-from .._model.condition import Condition
+from .._model.condition import DENIES_ACCESS, Condition
 from .._model.errors import ErrorKind
 from .._model.finding import CRITICAL, Check
 from .._model.hold import is_held_as_diverged
@@ -212,11 +212,15 @@ class ReplicasWait(Deadline):
             for row in result["replicas"]
         ]
         rows += [("", "unsettled", row["detail"]) for row in result["unsettled"] if row["name"] != "replica_in_sync"]
+        if denied := next((row for row in result["unsettled"] if DENIES_ACCESS in row["detail"]), None):
+            # Waiting rarely mends a login, so the operator gets the remedy at once, and only once.
+            rows = [row for row in rows if DENIES_ACCESS not in row[2]]
+            rows.append(("", "unsettled", f"{denied['detail']}. {denied['remedy']}"))
         lines = []
         for who, state, detail in rows:
             key = who or detail
             shown_state, shown_s = self._shown.get(key, ("", now_s))
-            silent_s = 0.0 if state == IN_SYNC else now_s - shown_s
+            silent_s = 0.0 if state == IN_SYNC or DENIES_ACCESS in detail else now_s - shown_s
             if state != shown_state or silent_s >= self._report_interval_s:
                 self._shown[key] = (state, now_s)
                 lines.append(f"{self.waited_s(now_s):7.1f} s  {who:<22} {state:<20} {detail}")

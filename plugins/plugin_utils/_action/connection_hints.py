@@ -78,6 +78,8 @@ def _fitting_sentences(text: str, context: ModuleContext) -> Iterator[tuple[str,
         yield access.NAME_A_SENTINEL, _why_not_passed("sentinels", context) or _how_to_name_sentinels(context)
     if access.DELEGATE in text:
         yield access.DELEGATE, f"({context.name_of('delegate_to')})"
+    if access.FOR_A_DRAIN in text and context.reads_variables:
+        yield access.FOR_A_DRAIN, "(for a drain, drain_master_names)"
     if access.CHECK_ADDRESS in text and context.is_remote:
         yield access.CHECK_ADDRESS, f"The module ran on {context.host}. {access.CHECK_ADDRESS}"
     for names in access.LOGIN_NAMES.values():

@@ -204,7 +204,7 @@ def by_cause(moves: Iterable[Move]) -> list[Move]:
     alike: dict[object, list[Move]] = {}
     for index, move in enumerate(moves):
         # One login serves all masters, so it is refused by the nodes of each.
-        cause = without_servers(move.msg) if move.error in ("node_auth", "node_tls") else move.msg
+        cause = without_servers(move.msg) if move.error in ("node_auth", "node_tls", "node_not_permitted") else move.msg
         alike.setdefault(cause if move.is_plain_refusal else index, []).append(move)
     return [replace(them[0], name=", ".join(it.name for it in them)) for them in alike.values()]
 

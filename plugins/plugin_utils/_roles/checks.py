@@ -12,6 +12,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from ...module_utils._model.command_line import steps_of
+from ...module_utils._model.condition import DENIES_ACCESS
 from .._common.results import NOT_KNOWN_WHY, Result, is_waived, unless_skipped, waive
 from .._records.health import Check, Health, root_causes
 from .._records.parser import parse
@@ -90,7 +91,10 @@ def postcheck(
     """
     if "checks" not in health:
         return {"lines": [], "failure": f"The post-check gave no result: {health.get('msg') or NOT_KNOWN_WHY}"}
-    checks = [*(wait.get("unsettled") or ()), *_marker_checks(unless_skipped(marker)), *health["checks"]]
+    waited = (
+        {**it, "caused_by": "nodes_reachable" * (DENIES_ACCESS in it["detail"])} for it in wait.get("unsettled") or ()
+    )
+    checks = [*waited, *_marker_checks(unless_skipped(marker)), *health["checks"]]
     return _verdict(checks, options["waivers"], f"{options['master_name']} failed the post-check", is_verbose)
 
 

@@ -174,18 +174,22 @@ def conclude(run: DrillRun) -> dict[str, Any]:
     }
 
 
+def _error_output(command: TaskResult) -> str:
+    return str(command.raw.get("stderr") or command.raw.get("module_stderr") or command.reason).strip().rstrip(".")
+
+
 def _failure_message(run: DrillRun) -> str:
     cause, stop, start = run.cause, run.stop, run.start
     # Ansible may give a rescue no cause, and an empty message would count as success.
     text = (cause.msg or step_failure(run) or cause.reason).strip()
     if stop.failed:
         # The watch fails later, and knows only that the master has not stopped.
-        printed = str(stop.raw.get("stderr") or stop.raw.get("module_stderr") or stop.reason).strip().rstrip(".")
-        text += f" The stop command failed: {printed}. It runs with become, unless drill_become is false."
+        text += f" The stop command failed: {_error_output(stop)}. It runs with become, unless drill_become is false."
     if stop and (not start or start.failed or start.unreachable):
         # The cause may be the loss of another host.
         if start.unreachable and (why := start.msg.strip()) not in text:
             text += f" {why}"
+        text += f" The start command failed: {_error_output(start)}." * bool(start.raw.get("stderr"))
         text += (
             f" The master {run.expected_master} may still be stopped: run {run.start_command} on {run.host_to_stop}."
         )

@@ -4,6 +4,7 @@
 ---
 # The role's options, as validated by its first task, the guard.
 __forget_options: "{{ __forget_guard.options }}"
+__forget_error: "{{ __forget_failure or (forget_result if forget_result.error | default(none) else {}) }}"
 # The servers that the module has changed, or would change.
 __forget_servers: "{{ forget_result.forgotten | default([]) | map(attribute='address') | unique }}"
 
@@ -13,12 +14,12 @@ __forget_window:
   plan: "{{ forget_result }}"
   title: Forget servers
   guard: "{{ __forget_guard }}"
-  failure: "{{ __forget_failure }}"
-  summary: "{{ '' if __forget_failure else forget_result.msg }}"
+  failure: "{{ __forget_error }}"
+  summary: "{{ '' if __forget_error else forget_result.msg }}"
   notes: "{{ forget_result.notes | default([]) }}"
   changed: "{{ forget_result.changed | default(false) and not __forget_guard.check_mode }}"
   has_plan: "{{ __forget_servers | length > 0 }}"
   # Up to ansible-core 2.18, a null value is only preserved inside a larger expression.
   artifact: >-
-    {{ {'changed': forget_result.changed | default(false), 'error': __forget_failure.error | default(none),
+    {{ {'changed': forget_result.changed | default(false), 'error': __forget_error.error | default(none),
         'forgotten': forget_result.forgotten | default([])} }}

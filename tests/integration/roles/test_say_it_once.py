@@ -92,6 +92,7 @@ FURTHER_REFUSALS = [
     ("failover", {"target": "127.0.0.9:1", "confirm": True}, "127.0.0.9:1", "target_unknown"),
     ("drain", {"drain_hosts": "127.0.0.9"}, "is on 127.0.0.9; the servers are on", "hosts_unknown"),
     ("cordon", {"cordon_hosts": "127.0.0.9"}, "is on 127.0.0.9; the servers are on", "hosts_unknown"),
+    ("forget", *UNKNOWN),
     ("recover", *UNKNOWN),
 ]
 

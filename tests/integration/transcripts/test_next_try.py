@@ -49,3 +49,32 @@ def test_replica_follows_the_new_master_once_its_bind_is_corrected(workspace):
         # Its file has the host's address.
         replica.restart()
         site.deployment.wait_for(lambda: replica.command("ROLE")[2] == new.port, 120, "Sentinel to repoint it")
+
+
+def test_postcheck_without_password_gives_the_remedy_before_it_waits(workspace):
+    role = "ansible localhost -m include_role -a name=redis_ha.sentinel.postcheck -i inventory"
+    command = f"{role} -e postcheck_master_name=mymaster -e postcheck_timeout=8 -e postcheck_patience=0"
+    with sites.healthy(workspace) as site:
+        status, output = site.type(command)
+        (line,) = re.findall(r"^ +[\d.]+ s  .*", output, re.MULTILINE)
+        assert (status, "Export REDIS_PASSWORD" in line, last_error(output).count("a password")) == (2, True, 1), output
+        assert site.type(f"{LOGIN} {command}")[0] == 0
+
+
+def test_health_check_without_password_does_not_call_the_master_unhealthy(workspace):
+    with sites.healthy(workspace) as site:
+        result = run_module(
+            "health_check", sentinels=site.deployment.sentinel_addresses, master_name="mymaster", patience=0
+        )
+    assert re.fullmatch(
+        r"mymaster could not be checked: .* Export REDIS_PASSWORD, or set redis_password\.", result["msg"]
+    )
+    assert result["healthy"] is False
+
+
+def test_running_replica_is_removed_with_the_options_that_forget_prints(workspace):
+    with sites.healthy(workspace) as site:
+        replica = site.deployment.nodes()[2]
+        options = dict(re.findall(r"(\w+)=(\S*\w)", ask(site, "forget", servers=[replica.address])["remedy"]))
+        assert ask(site, "replica", **options)["changed"]
+        assert replica.address not in str(site.deployment.sentinels[0].command("SENTINEL", "REPLICAS", "mymaster"))

@@ -20,7 +20,7 @@ _OF_ANSIBLE = (
 _PROGRESS = r" +\d+\.\d+ s  .*\n"
 """Live progress. Which of these lines appear depends on how long a step takes."""
 _IF_BUSY = (
-    r"\[WARNING\]: a Sentinel took an extra .*\n",
+    r"(\[WARNING\]:|note) .*a Sentinel took an extra .*\n",
     r"note +see \d warnings? above\n",
     r"note .*(latency is too high|may exceed its forecast).*\n",
 )

@@ -69,6 +69,7 @@ SITUATIONS = {
     "no-password-drain": Situation(sites.healthy, DRAIN),
     "no-password-rolling": Situation(sites.healthy, ROLLING),
     "no-password-recover": Situation(sites.healthy, RECOVER),
+    "no-password-cordon": Situation(sites.healthy, f"{PLAY}.cordon -i inventory -e cordon_hosts=redis-2"),
     "wrong-password-precheck": Situation(sites.healthy, f"REDIS_PASSWORD=outdated {PRECHECK}"),
     "wrong-port-failover": Situation(sites.healthy, f"{LOGIN} {FAILOVER.replace('26379', '26380')}"),
     "wrong-port-rolling": Situation(sites.healthy, f"{LOGIN} {ROLLING} -e sentinels=192.0.2.21:26380"),

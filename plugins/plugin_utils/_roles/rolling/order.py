@@ -262,6 +262,7 @@ def wanted_hosts(asked: Any, named: Sequence[str], inventory: Sequence[str], fou
     how = "Hosts are matched by inventory name, ansible_host or redis_ha_address"
     if not chosen:
         source = "rolling_hosts" if listed(asked) else "the inventory"
+        how = how if set(inventory) - {"localhost"} else "Add -i with an inventory of the Redis hosts"
         raise RefusalError(f"No host of {source} matches a server that the Sentinels know. {how}.")
     for host in chosen:
         if not any(group.touched_by([host]) for group in found):

@@ -178,6 +178,7 @@ PLAYBOOK = {"redis_ha_playbook": "status"}
         (CORRECT, "localhost", "x", {}, "Correct REDIS_PASSWORD. For an ACL user, also check redis_ha_redis_username."),
         (DROP, "localhost", "x", {}, "The server has no password, so unset REDIS_PASSWORD."),
         (DROP, "stg1", "x", {}, "The server has no password, so unset redis_ha_redis_password."),
+        (access.FOR_A_DRAIN, "localhost", None, {}, "(for a drain, drain_master_names)"),
         (access.DELEGATE, "localhost", None, {}, "(redis_ha_delegate_to)"),
         (access.CHECK_ADDRESS, "localhost", None, {}, access.CHECK_ADDRESS),
         (access.CHECK_ADDRESS, "stg1", None, {}, f"The module ran on stg1. {access.CHECK_ADDRESS}"),

@@ -101,6 +101,12 @@ def test_drill_plan_shows_host_stop_and_start_commands_and_expected_downtime() -
     assert "pause for 6 to 9 s" in told
 
 
+def test_failed_drill_shows_what_the_start_command_has_printed() -> None:
+    start = {"failed": True, "stderr": "Unit reddis.service not found."}
+    result = conclude(parse(DrillRun, seen(failed=True, cause={"msg": "rc 5."}, stop={"rc": 0}, start=start)))
+    assert "The start command failed: Unit reddis.service not found. The master" in result["msg"]
+
+
 def test_drill_result_compares_automatic_failover_with_failback_write_pause() -> None:
     result = conclude(parse(DrillRun, seen(watch=watched(), stop={"rc": 0}, start={"rc": 0}, back=BACK)))
     assert (result["proven"], result["given_back"], result["error"], result["msg"]) == (True, True, None, "")
