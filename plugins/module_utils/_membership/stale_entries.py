@@ -276,7 +276,10 @@ def _replica_remedy(snapshot: Snapshot, replica: Address, selection: Selection) 
     listed = {row.address for _view, row in snapshot.rows(replica)}
     others = sorted(listed - selection.servers)
     if not others or not selection.servers & snapshot.aliases(replica):
-        return f"Stop it first, or detach it with the module redis_ha.sentinel.replica: address={replica} state=absent."
+        return (
+            "First stop every node and Sentinel that you want forgotten. To keep this node running, detach it with the"
+            f" module redis_ha.sentinel.replica: address={replica} state=absent."
+        )
     if len(listed) > 1:
         return f"It still announces the address to forget. {announce_remedy(snapshot, others[0])} Then run this again."
     return (

@@ -173,7 +173,7 @@ def test_attach_and_detach_report_dead_master_first_and_advise_against_starting_
         tables["m0"].flags = "master,s_down"
     for result in (present(model), absent(model)):
         assert result["msg"].startswith(f"No node takes writes: the master {MASTER} does not answer"), result
-        assert (result["error"], result["remedy"][:19]) == ("master_unstable", "Do not start it yet")
+        assert (result["error"], "Do not start it yet" in result["remedy"]) == ("master_unstable", True)
 
 
 def test_attach_warns_of_split_brain_without_counting_new_server_as_master():

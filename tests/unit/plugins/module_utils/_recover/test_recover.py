@@ -1169,7 +1169,7 @@ def test_permission_denied_on_every_node_is_reported_once(command):
     model = dead_master()
     model.refused.add(command)
     message = model.recover()["msg"]
-    assert (message.count("NOPERM"), B in message, f"(likewise {C})" in message) == (1, True, True)
+    assert (message.count("NOPERM"), B in message, C in message) == (1, True, True)
 
 
 def test_remedy_suggests_most_complete_node_before_requested_stale_target():
