@@ -1,3 +1,6 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
 ---
 minor_changes:
   - A successful run repeats less. A dry run lists the clients once, says that it could not test ``redis.conf``, and
