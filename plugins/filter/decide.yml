@@ -37,6 +37,7 @@ DOCUMENTATION:
         - fleet
         - hook_cause
         - move_back
+        - move_back_drained
         - move_back_result
         - pinned_moves
         - postcheck

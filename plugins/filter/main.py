@@ -52,6 +52,7 @@ DECISIONS: dict[str, Callable[..., dict[str, Any]]] = {
     "fleet": fleet.fleet_entry,
     "hook_cause": window.hook_cause,
     "move_back": move_back.plan_failback,
+    "move_back_drained": move_back.with_failures_marked,
     "move_back_result": move_back.with_moves_within_hosts,
     "pinned_moves": changes.pinned_moves,
     "postcheck": checks.postcheck,

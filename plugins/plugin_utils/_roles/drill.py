@@ -182,6 +182,7 @@ def _failure_message(run: DrillRun) -> str:
     cause, stop, start = run.cause, run.stop, run.start
     # Ansible may give a rescue no cause, and an empty message would count as success.
     text = (cause.msg or step_failure(run) or cause.reason).strip()
+    text += "." * (text[-1:].isalnum() and (stop.failed or start.failed))
     if stop.failed:
         # The watch fails later, and knows only that the master has not stopped.
         text += f" The stop command failed: {_error_output(stop)}. It runs with become, unless drill_become is false."

@@ -17,7 +17,7 @@ from typing import Any
 from .._common.results import Result
 from .._common.text import clean, inert
 from .._common.variables import DEPLOYMENT_ARTIFACT_PREFIX
-from .._records.health import Health
+from .._records.health import Health, root_causes
 from .._records.move import Move
 from .._records.parser import Message, Names, parse
 from .._records.switchover import Drain
@@ -83,7 +83,7 @@ def _master_moves_of(run: DeploymentRun) -> list[Move]:
         return [replace(run.failover, name=run.master_name)] if run.failover.outcome else []
     if run.role == "drain":
         return [move for move in (run.drain or run.drain_plan).masters if move.outcome != "unchanged"]
-    failed = run.precheck.unwaived(run.waivers)
+    failed = root_causes(run.precheck.unwaived(run.waivers))
     checked = Move(
         run.master_name,
         "not_fit" if run.failure else "fit",

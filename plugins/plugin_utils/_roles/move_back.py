@@ -70,6 +70,13 @@ def plan_failback(seen: Result) -> dict[str, Any]:
     }
 
 
+def with_failures_marked(drains: Result) -> dict[str, Any]:
+    """Return the loop result of the drains as it would be without the task's ``failed_when``."""
+    results = [{**it, "failed": True} if it.get("error") else it for it in drains.get("results", ())]
+    failed = {"failed": True, "msg": "One or more items failed", "results": results}
+    return {**drains, **failed} if any(it.get("error") for it in results) else dict(drains)
+
+
 def with_moves_within_hosts(drains: Result, within: Result) -> dict[str, Any]:
     """Merge the loop results of the drains and of the same-host switchovers into one Ansible loop result."""
     # Unlike the rows of a drain, the result of failover does not name its master.

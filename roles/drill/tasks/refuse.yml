@@ -3,6 +3,7 @@
 
 ---
 - name: Fail if the drill is refused
-  ansible.builtin.fail:
-    msg: "{{ __drill_flow.refusal }}"
+  redis_ha.sentinel.say:
+    failure: "{{ __drill_flow.refusal }}"
+    defer_remedy: true
   when: __drill_flow.refusal | length > 0

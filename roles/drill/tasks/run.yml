@@ -36,6 +36,7 @@
       vars:
         __precheck_options: "{{ __drill_guard.precheck }}"
         __precheck_before_a_move: true
+        __precheck_defer_remedy: true
 
     - name: Verify that the master is the expected one
       ansible.builtin.import_tasks: refuse.yml
@@ -62,8 +63,14 @@
     - name: Save the error
       redis_ha.sentinel.keep:
         value:
-          cause: "{{ ansible_failed_result | default({}) }}"
+          cause: "{{ {'msg': __drill_refusal} if ansible_failed_result.defer_remedy is defined else ansible_failed_result | default({}) }}"
       register: __drill_failure
+
+    - name: Save that the pre-check could not run
+      ansible.builtin.import_role:
+        name: redis_ha.sentinel.precheck
+        tasks_from: save
+      when: precheck_result | length > 0 and precheck_result.checks is not defined
 
 - name: Save the result
   redis_ha.sentinel.keep:

@@ -33,6 +33,9 @@ __drill_seen:
   cause: "{{ __drill_failure.cause | default({}) }}"
 __drill_history: "{{ __drill_options.history_file | ansible.builtin.expanduser | ansible.builtin.realpath }}"
 __drill_flow: "{{ __drill_seen | redis_ha.sentinel.decide('drill') }}"
+__drill_refusal: >-
+  {{ precheck_result and (precheck_result | redis_ha.sentinel.decide('precheck', __drill_guard.precheck, true, ansible_verbosity > 0)).failure
+     or __drill_flow.refusal }}
 
 # The option "window" of the actions record_moves and close_window.
 __drill_run:

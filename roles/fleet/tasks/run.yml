@@ -109,5 +109,8 @@
 
 - name: Fail if this deployment has failed
   ansible.builtin.fail:
-    msg: "{{ __fleet_failure.msg | default('no message was returned', true) }}"
+    # Only a user's own play can have a rescue that needs the cause again.
+    msg: >-
+      {{ inventory_hostname ~ ' has failed, for the reason above.' if redis_ha_playbook is defined
+         else __fleet_failure.msg | default('no message was returned', true) }}
   when: __fleet_failure | length > 0

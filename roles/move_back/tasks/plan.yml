@@ -7,8 +7,10 @@
   delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
   register: __move_back_topology
+  failed_when: __move_back_topology is failed and 'error' not in __move_back_topology # The next task stops the role.
 
 - name: Fail if the plan is refused
-  ansible.builtin.fail:
-    msg: "{{ __move_back_way.refusal }}"
-  when: __move_back_way.refusal | length > 0
+  redis_ha.sentinel.say:
+    failure: "{{ __move_back_refusal.msg }}"
+    defer_remedy: true
+  when: __move_back_refusal.msg | length > 0

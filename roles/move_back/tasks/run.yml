@@ -52,17 +52,32 @@
       vars:
         __redis_ha_move_options: "{{ __move_back_guard.move }}"
       register: move_back_result
+      # Ansible would print the whole result of a failed drain. The role tells its cause once, at the end.
+      failed_when: move_back_result is failed and not move_back_result.error | default(none)
       loop: "{{ __move_back_way.drains }}"
       loop_control:
         label: "{{ item.host }}"
+
+    - name: Fail if a move has failed
+      redis_ha.sentinel.say:
+        failure: "{{ __move_back_drained.msg }}"
+        defer_remedy: true
+      when: __move_back_drained is failed
 
     - name: Move the masters that stay on their hosts
       ansible.builtin.include_tasks: within_hosts.yml
       when: __move_back_way.within_hosts | length > 0
   rescue:
+    - name: Save which moves have failed
+      ansible.builtin.set_fact:
+        move_back_result: "{{ __move_back_drained }}"
+      no_log: "{{ __redis_ha_guard.hides_results | default(false) }}"
+
     - name: Save the error
       redis_ha.sentinel.keep:
-        value: "{{ ansible_failed_result }}"
+        value: >-
+          {{ move_back_result if move_back_result is failed
+             else __move_back_refusal if 'defer_remedy' in ansible_failed_result else ansible_failed_result }}
       register: __move_back_failure
 
 - name: Close the maintenance window

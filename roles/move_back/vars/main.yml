@@ -14,6 +14,8 @@ __move_back_seen:
   masters: "{{ __move_back_topology.masters | default({}) }}"
 # This must use the topology from before the moves. A later snapshot would show nothing to do.
 __move_back_way: "{{ __move_back_seen | redis_ha.sentinel.decide('move_back') }}"
+__move_back_refusal: "{{ __move_back_topology if 'error' in __move_back_topology else {'msg': __move_back_way.refusal} }}"
+__move_back_drained: "{{ move_back_result | redis_ha.sentinel.decide('move_back_drained') }}"
 
 # The option "window" of the actions record_moves and close_window.
 __move_back_run:

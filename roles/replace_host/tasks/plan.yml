@@ -13,3 +13,5 @@
   delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
   register: replace_host_plan
+  # The next task stops the role without telling the cause, except after a prompt.
+  failed_when: replace_host_plan is failed and (__window_confirmed | length > 0 or not replace_host_plan.error | default(none))

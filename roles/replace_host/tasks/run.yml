@@ -34,7 +34,9 @@
 
     - name: Show the plan
       redis_ha.sentinel.say:
-        lines: "{{ __replace_host_outcome.plan }}"
+        lines: "{{ [] if replace_host_plan.error | default(none) else __replace_host_outcome.plan }}"
+        failure: "{{ replace_host_plan.error | default('', true) }}"
+        defer_remedy: true
 
     - name: Get the plan approved
       ansible.builtin.include_role:
@@ -55,7 +57,7 @@
     - name: Save the error
       redis_ha.sentinel.keep:
         value: >-
-          {{ ansible_failed_result
+          {{ (replace_host_plan if 'defer_remedy' in ansible_failed_result else ansible_failed_result)
              | redis_ha.sentinel.decide('hook_cause', ansible_failed_task.no_log | default(false), ansible_failed_task.action | default('')) }}
       register: __replace_host_failure
       changed_when: false

@@ -241,5 +241,5 @@ def test_remedy_for_frozen_sentinel_does_not_suggest_starting_it(access: dict[st
         for module in ("failover", "topology_info"):
             result = run_module(module, connect_timeout=0.5, **options)
             assert result["error"] == "sentinel_unreachable", result
-            assert "DNS" in result["remedy"]
+            assert ("stalled" if "tls" in access else "DNS") in result["remedy"]
             assert "Start" not in result["remedy"]

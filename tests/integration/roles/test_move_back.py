@@ -12,6 +12,7 @@ import pytest
 
 from lab import Deployment
 from lab.releases.records import HOSTS
+from lab.transcripts import sites
 
 pytestmark = pytest.mark.timeout(900)
 
@@ -33,6 +34,20 @@ def test_failback_works_between_nodes_on_same_host(deployment, workspace):
         True,
         True,
     )
+
+
+def test_own_play_can_see_which_drain_of_a_failback_has_failed(workspace):
+    with sites.healthy(workspace) as site:
+        tasks = [
+            {"import_role": {"name": "redis_ha.sentinel.move_back"}, "ignore_errors": True},
+            {"assert": {"that": ["move_back_result is failed", "move_back_result.results[0] is failed"]}},
+            {"assert": {"that": "move_back_result.results[0].masters[0].error == 'node_auth'"}},
+        ]
+        given = {"move_back_targets": {"mymaster": site.deployment.replicas()[0].address}}
+        play = {"hosts": "localhost", "gather_facts": False, "vars": given, "tasks": tasks}
+        (workspace.folder / "own.yml").write_text(json.dumps([play]))
+        status, output = site.type("ansible-playbook -i inventory own.yml")
+        assert status == 0, output
 
 
 class OnOnePort(Deployment):

@@ -18,7 +18,8 @@ from lab.runners.playbooks import Workspace
 from lab.transcripts.screen import last_error, transcript
 from lab.transcripts.situations import CAUSES, SITUATIONS
 
-pytestmark = pytest.mark.ci
+# One process runs the whole file. With the longest limit it starts first, and does not end long after the others.
+pytestmark = [pytest.mark.ci, pytest.mark.timeout(3600)]
 
 
 class TextFile(SingleFileSnapshotExtension):

@@ -10,9 +10,9 @@ import re
 
 _OF_ANSIBLE = (
     # From 2.19 on, Ansible prints each failure twice. The transcript has the copy that all versions print.
-    r"\[ERROR\]: Task failed(.*\n)+?(?=fatal: |\S+ \| FAILED)",
+    r"\[ERROR\]: Task failed(.*\n)+?(?=fatal: |failed: |\S+ \| FAILED)",
     r"\[WARNING\]: (No inventory was parsed|provided hosts list is empty).*\n",
-    r"(PLAY|TASK) .*\n",
+    r"(PLAY|TASK|NO MORE HOSTS) .*\n",
     r"(ok|changed|skipping|included): .*\n",
     r"\S+ +: ok=\d+ .*\n",
     r" *\n",

@@ -31,6 +31,10 @@ FAILOVER = f"{PLAY}.failover -e {SENTINEL} -e master_name=mymaster"
 RECOVER = f"{PLAY}.recover -e {SENTINEL}"
 DRAIN = f"{PLAY}.drain -i inventory -e drain_hosts=redis-1"
 ROLLING = f"{PLAY}.rolling_maintenance -i inventory -e rolling_maintenance_tasks=restart"
+MOVE_BACK = f"""{PLAY}.move_back -i inventory -e '{{"move_back_targets": {{"mymaster": "192.0.2.22:6379"}}}}'"""
+REPLACE_HOST = f"{PLAY}.replace_host -i inventory -e replace_host_old=redis-1 -e replace_host_new=127.0.0.5"
+DRILL = f"{PLAY}.drill -i inventory -e master_name=mymaster -e expected_master=192.0.2.21:6379 -e drill=true --check"
+FLEET = f"{PLAY}.fleet -i inventory -e fleet_hosts=redis-1 -e master_name=mymaster"
 
 
 def ad_hoc(*options: str) -> str:
@@ -70,6 +74,10 @@ SITUATIONS = {
     "no-password-rolling": Situation(sites.healthy, ROLLING),
     "no-password-recover": Situation(sites.healthy, RECOVER),
     "no-password-cordon": Situation(sites.healthy, f"{PLAY}.cordon -i inventory -e cordon_hosts=redis-2"),
+    "no-password-move-back": Situation(sites.healthy, MOVE_BACK),
+    "no-password-replace-host": Situation(sites.healthy, REPLACE_HOST),
+    "no-password-drill": Situation(sites.healthy, DRILL),
+    "no-password-fleet": Situation(sites.healthy, FLEET),
     "wrong-password-precheck": Situation(sites.healthy, f"REDIS_PASSWORD=outdated {PRECHECK}"),
     "wrong-port-failover": Situation(sites.healthy, f"{LOGIN} {FAILOVER.replace('26379', '26380')}"),
     "wrong-port-rolling": Situation(sites.healthy, f"{LOGIN} {ROLLING} -e sentinels=192.0.2.21:26380"),
