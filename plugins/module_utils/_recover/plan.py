@@ -8,15 +8,14 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
-from dataclasses import replace
+from collections.abc import Collection
 
 from .._checks.sentinels import check_master_known, check_sentinels_reachable
 from .._model.address import Address
 from .._model.command_line import Remedy
 from .._model.condition import Condition
 from .._model.errors import ErrorKind, FailoverError, failure
-from .._model.finding import Check, critical, refuse
+from .._model.finding import critical, refuse
 from .._model.hold import hold_of, is_held, is_held_as_diverged
 from .._model.snapshot import NodeView, Snapshot, is_loopback
 from .._model.wording import joined, with_verb
@@ -205,20 +204,8 @@ def require_commands(choice: Choice, rewrite_config: bool) -> None:
     """
     wanted = (*COMMANDS, *(["CONFIG REWRITE"] if rewrite_config else []))
     tried = [node for node in choice.nodes if not is_loading(node) and not is_out_of_memory(node.refused.values())]
-    if failed := [(node, check) for node in tried for check in command_checks(node, wanted, "a node")]:
-        raise _refuse_once_per_cause(failed)
-
-
-def _refuse_once_per_cause(found: Sequence[tuple[NodeView, Check]]) -> FailoverError:
-    """Return one error for these findings. Those that differ only in their node's address are stated once."""
-    groups: dict[str, list[tuple[NodeView, Check]]] = {}
-    for node, check in found:
-        groups.setdefault(check.detail.replace(str(node.address), ""), []).append((node, check))
-    merged = []
-    for (_node, check), *others in groups.values():
-        also = f" (likewise {joined(it.address for it, _check in others)})" if others else ""
-        merged.append(replace(check, detail=check.detail + also))
-    return refuse(merged)
+    if failed := [check for node in tried for check in command_checks(node, wanted)]:
+        raise refuse(failed)
 
 
 def why_diverged(overwritten: Collection[Address], unproved: Collection[Address], kept: Collection[Address]) -> str:

@@ -125,10 +125,10 @@ def out_of_memory(node: NodeView, part: str) -> Check:
     )
 
 
-def command_checks(node: NodeView, commands: Sequence[str], part: str) -> list[Check]:
+def command_checks(node: NodeView, commands: Sequence[str], part: str = "") -> list[Check]:
     """Return a critical finding if the node refuses any of these commands, otherwise an empty list.
 
-    ``part`` names the node's role in the message, for example "the master".
+    ``part`` names the node's role in the message, for example "the master". Without it, nodes can share a sentence.
     """
     refused = refusals(node, commands)
     if not refused:
@@ -136,11 +136,12 @@ def command_checks(node: NodeView, commands: Sequence[str], part: str) -> list[C
     if is_out_of_memory(refused.values()):
         return [out_of_memory(node, part)]
     errors = "; ".join(f"{name}: {text}" for name, text in refused.items())
+    subject = f"{node.address} ({part})" if part else f"node {node.address}: it"
     permission = any("NOPERM" in text for text in refused.values())
     return [
         refusal(
             "node_not_permitted" if permission else "command_unavailable",
-            f"{node.address} ({part}) refuses {', '.join(refused)} ({errors})",
+            f"{subject} refuses {', '.join(refused)} ({errors})",
             "Give the collection's user these permissions on every node (docs/reference/permissions.md)."
             if permission
             else RENAMED_REMEDY,
