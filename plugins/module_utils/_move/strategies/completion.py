@@ -24,6 +24,7 @@ from ..values import Demotion, Promotion
 
 
 def establish(run: Run, promotion: Promotion, demotion: Demotion | None) -> Promotion:
+    """Record the promotion, and wait until the Sentinels agree on the new master."""
     record_promotion(run, promotion, demotion)
     return agree(run, promotion)
 
@@ -31,6 +32,7 @@ def establish(run: Run, promotion: Promotion, demotion: Demotion | None) -> Prom
 def complete(
     run: Run, plan: Plan, promotion: Promotion, demotion: Demotion | None, raised: PriorityOverrides | None = None
 ) -> None:
+    """Bring the other nodes and the clients over to the new master, and wait until they have settled."""
     if demotion is not None and (promotion.by != PromotedBy.MODULE or plan.action == Action.FINISH):
         spare_last_copy(run, plan, promotion.master, demotion.final)
     lock_new_master(run, promotion.master)
