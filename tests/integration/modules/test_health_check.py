@@ -442,7 +442,7 @@ def test_a_sentinel_is_down_and_then_the_quorum_is_lost(sick: Deployment) -> Non
         assert wrong(result) == {"sentinels_reachable": "critical", "known_sentinels": "warning"}
         said = f"2 of the 3 known Sentinels answer, 3 are required; Sentinel {third.address}"
         assert said in told(result, "sentinels_reachable")
-        assert "set min_sentinels to accept that fewer answer" in told(result, "sentinels_reachable")
+        assert "set min_sentinels=2" in told(result, "sentinels_reachable")
         assert f"Sentinel {third.address} (at least one Sentinel has not heard from it for " in told(
             result, "known_sentinels"
         )

@@ -53,7 +53,7 @@ def test_coordinated_switchover_without_password_warns_and_explains_unblocking_s
             60,
             "Sentinel to postpone",
         )
-        (command,) = re.findall(r"SENTINEL SET [^,]+", warnings(failed))
+        (command,) = re.findall(r"SENTINEL SET [^,.]+", warnings(failed))
         for sentinel in deployment.sentinels:
             sentinel.command(*command.split())
         deployment.wait_for(lambda: reported_master(deployment.sentinels[0]) != a.address, 150, "Sentinel's failover")

@@ -105,7 +105,8 @@ def test_identical_nodes_get_no_warning_and_missing_acl_user_blocks_switchover(s
             application.set("app:1", "x", ex=600)
             master.command("EVAL", "return 1", 0)
             assert found(deployment) == set()
-            assert move(deployment, check_mode=True)["notes"] == []
+            (note,) = move(deployment, check_mode=True)["notes"]
+            assert "knows no other Sentinel" in note
             replica.command("ACL", "DELUSER", "app")
             assert "user app (master: on, replica: missing)" in refused(deployment, "takeover_users")["msg"]
 
