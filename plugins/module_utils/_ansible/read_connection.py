@@ -100,4 +100,4 @@ def check_tls_files(options: ConnectionOptions) -> None:
     tls = options.sentinel_access.tls or options.node_access.tls
     wrong = unusable_file(tls.ca_certs, tls.client_cert_file, tls.client_key_file) if tls else ""
     if wrong:
-        raise invalid(wrong)
+        raise invalid(wrong, "Check that each option names the right file, on the host that runs the module.")

@@ -24,13 +24,8 @@ GUARDS = ("target", "avoid", "expected_master", "not_after", "master_names")
 """Options that limit what a run may do. A blank one limits nothing, and often comes from a variable that is not set."""
 
 
-def invalid(message: str) -> RefusedError:
-    return RefusedError(
-        "option_invalid",
-        message,
-        "Correct this option; ansible-doc shows its format and range.",
-        "options",
-    )
+def invalid(message: str, remedy: str = "Correct this option; ansible-doc shows its format and range.") -> RefusedError:
+    return RefusedError("option_invalid", message, remedy, "options")
 
 
 def read(option: str, reader: Callable[..., Value], value: Any, *more: Any) -> Value:

@@ -85,7 +85,7 @@ def _convert_type(value: Any, rules: Mapping[str, Any]) -> Any:
     plain = trimmed(value) if isinstance(value, str) or kind == "str" else value
     checked = ArgumentSpecValidator({"option": spec}).validate({"option": with_plain_containers(plain)})
     if checked.error_messages:
-        forms = {"bool": "true or false", "int": "a whole number", "float": "a number", "dict": "a mapping"}
+        forms = {"bool": "true or false", "int": "a whole number", "float": "a number of seconds", "dict": "a mapping"}
         raise InputError(f"write {forms.get(kind) or 'one of ' + ', '.join(rules.get('choices', ()))}")
     return checked.validated_parameters["option"]
 
