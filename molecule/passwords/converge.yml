@@ -103,7 +103,7 @@
         hint: "redis_ha_{{ option }} is set, but a module reads no variables.
           Pass the variable in the option {{ option }}, or use a playbook of the collection."
         correct: Correct {{ option }}. For an ACL user, also check {{ option | replace('password', 'username') }}.
-        unset: The server has no password, so unset {{ option }}.
+        unset: "It has no password: unset {{ option }}. If the others have one, set its requirepass instead."
         ending: " {{ said }} {{ {missing: hint, invalid: correct, not_wanted: unset}[said] }}"
 
     - name: Name a user where Sentinel knows a password only

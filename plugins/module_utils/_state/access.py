@@ -27,7 +27,7 @@ LOAD_CERTIFICATE = (
 NAME_A_SENTINEL = "Name a Sentinel with sentinels=HOST:26379, or export REDIS_SENTINELS."
 GIVE_PASSWORD = "Export {exported}, or set {option}."
 CORRECT_PASSWORD = "Correct {exported} or {option}. For an ACL user, also check {user}."
-DROP_PASSWORD = "The server has no password, so leave out {exported} and {option}."
+DROP_PASSWORD = "It has no password: omit {exported} and {option}. If the others have one, set its requirepass instead."
 CHECK_ADDRESS = "Check the address and port: Sentinels usually use 26379."
 DELEGATE = "(delegate_to)"
 FOR_A_DRAIN = "(for a drain, master_names)"
@@ -103,7 +103,7 @@ DEAD_MASTER = (
 )
 """The remedy for an unreachable master. If it were started, it would return as a master with old data or none."""
 
-FORGET = "run redis_ha.sentinel.forget with its address in servers"
+FORGET = "run redis_ha.sentinel.forget with -e forget_servers=HOST:PORT"
 """How to let the Sentinels forget a server that is gone for good. The module refuses whenever a reset would do harm."""
 
 _ONE_LOGIN = f"If passwords differ, make a run for each master, with master_name {FOR_A_DRAIN}."

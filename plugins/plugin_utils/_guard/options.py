@@ -73,7 +73,7 @@ _READERS: dict[str, Callable[[Any], Any]] = {
 """Parsers for options that need more than a type conversion, keyed by option or variable name."""
 
 
-def _convert_type(value: Any, rules: Mapping[str, Any]) -> Any:
+def _convert_type(value: Any, rules: Mapping[str, Any], pair: str = "KEY=VALUE") -> Any:
     """Convert a value to the type in the argument specification ``rules``, or raise :class:`InputError`.
 
     This uses Ansible's own conversion, so a value such as ``yes`` means the same here as in the role's validation.
@@ -85,7 +85,8 @@ def _convert_type(value: Any, rules: Mapping[str, Any]) -> Any:
     plain = trimmed(value) if isinstance(value, str) or kind == "str" else value
     checked = ArgumentSpecValidator({"option": spec}).validate({"option": with_plain_containers(plain)})
     if checked.error_messages:
-        forms = {"bool": "true or false", "int": "a whole number", "float": "a number of seconds", "dict": "a mapping"}
+        forms = {"bool": "true or false", "int": "a whole number", "float": "a number of seconds"}
+        forms["dict"] = f"a mapping, such as {pair},{pair}"
         raise InputError(f"write {forms.get(kind) or 'one of ' + ', '.join(rules.get('choices', ()))}")
     return checked.validated_parameters["option"]
 
@@ -200,8 +201,9 @@ class Reader:
                 return in_utc(deadline_s(found.value, self.began_s) or 0.0)
             if reader := _READERS.get(f"{role}_{option}") or _READERS.get(option):
                 return reader(found.value)
-            typed = _convert_type(found.value, rules)
-            return _targets(typed) if option == "targets" else typed
+            if option == "targets":
+                return _targets(_convert_type(found.value, rules, "MASTER_NAME=HOST:PORT"))
+            return _convert_type(found.value, rules)
         except InputError as error:
             raise OptionError(f"{found.name}={shown(found.value)}: {error}") from None
 

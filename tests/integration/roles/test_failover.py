@@ -396,7 +396,7 @@ def test_failure_hook_runs_after_failed_postcheck_even_if_history_is_unwritable(
         for node in deployment.nodes():
             node.command("ACL", "SETUSER", "default", "~*")
     assert run.status == "failed"
-    assert re.search(r"FAILED +marker: ", run.message)
+    assert "(check marker)" in run.message
     assert "\nThe history could not be written: " in run.message
     assert (summary(run)["outcome"], summary(run)["error"]) == ("incomplete", "postcheck_failed")
     assert run.result("Own task: note the failure")["msg"].startswith("postcheck: ")

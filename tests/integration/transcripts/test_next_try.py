@@ -10,7 +10,7 @@ import re
 from lab.runners.modules import run_module
 from lab.transcripts import sites
 from lab.transcripts.screen import last_error
-from lab.transcripts.situations import FAILOVER, LOGIN, SITUATIONS, ad_hoc
+from lab.transcripts.situations import FAILOVER, LOGIN, PLAY, SENTINEL, SITUATIONS, ad_hoc
 
 
 def ask(site, module, **more):
@@ -39,6 +39,33 @@ def test_unsetting_the_named_variable_mends_a_password_that_the_sentinels_do_not
     with sites.healthy(workspace) as site:
         (unset,) = re.findall(r"unset \w+", last_error(site.type(f"{export}; {command}")[1]))
         status, output = site.type(f"{export}; {unset}; {command}")
+        assert status == 0, output
+
+
+def test_requirepass_mends_the_only_node_without_a_password(workspace):
+    command = f"{LOGIN} {ad_hoc('target=192.0.2.23:6379')} --check"
+    with sites.healthy(workspace) as site, site.deployment.nodes()[2].client() as replica:
+        replica.config_set("requirepass", "")
+        assert "set its requirepass" in last_error(site.type(command)[1])
+        replica.config_set("requirepass", sites.PASSWORD)
+        status, output = site.type(command)
+        assert status == 0, output
+
+
+def test_printed_form_of_the_targets_works_on_the_command_line(workspace):
+    command = f"{LOGIN} {PLAY}.move_back -e {SENTINEL} --check -e move_back_targets="
+    with sites.healthy(workspace) as site:
+        assert "MASTER_NAME=HOST:PORT" in last_error(site.type(f"{command}192.0.2.22:6379")[1])
+        status, output = site.type(f"{command}mymaster=192.0.2.22:6379")
+        assert (status, "1 move planned" in output) == (0, True), output
+
+
+def test_playbook_forget_takes_the_option_that_status_prints(workspace):
+    with sites.replica_down(workspace) as site:
+        shown = " ".join(site.type(SITUATIONS["replica-down-status"].command)[1].split())
+        playbook, option = re.search(r"run (\S+) with (-e \w+)=HOST:PORT", shown).groups()
+        command = f"{LOGIN} ansible-playbook {playbook} -e {SENTINEL} {option}=192.0.2.23:6379"
+        status, output = site.type(f"{command} -e forget_dead_for=1 --check")
         assert status == 0, output
 
 

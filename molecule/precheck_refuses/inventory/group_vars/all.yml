@@ -22,9 +22,9 @@ remedies:
     docs/runbooks/master-down.md says
     what to do.
   accept_two: To accept that fewer answer, set min_sentinels=2.
-  forget: If it is gone for good, run redis_ha.sentinel.forget with its address in servers.
+  forget: If it is gone for good, run redis_ha.sentinel.forget with -e forget_servers=HOST:PORT.
   target_down: Check that the replica is running, and that Sentinel can reach it and log in to it.
-  dead: "Start it. If it is gone for good, let the Sentinels forget it: run redis_ha.sentinel.forget with its address in servers."
+  dead: "Start it. If it is gone for good, let the Sentinels forget it: run redis_ha.sentinel.forget with -e forget_servers=HOST:PORT."
   heard: Check its bind and firewall. Behind NAT, set address_map.
   master_seen: >-
     At least one Sentinel does not see the master down.

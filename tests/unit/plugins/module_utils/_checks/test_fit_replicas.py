@@ -46,7 +46,7 @@ CASES = [
     ineligible(
         "stopped",
         "Sentinel 10.0.0.1:26379 sees it down (s_down,slave); it does not answer (Connection refused)",
-        "Start it. If it is gone for good, let the Sentinels forget it: run redis_ha.sentinel.forget with its address in servers.",
+        "Start it. If it is gone for good, let the Sentinels forget it: run redis_ha.sentinel.forget with -e forget_servers=HOST:PORT.",
         sentinels=views(replicas=(replica_entry(R, flags=frozenset({"slave", "s_down"})), replica_entry(S))),
         nodes=nodes(unreachable(R)),
     ),

@@ -47,7 +47,7 @@ CASES = [
         context=after(SEEN_DOWN, nodes_after(unreachable(S))),
         status="critical",
         details=("node 10.0.0.3:6379: Connection refused",),
-        remedy="Start it. If it is gone for good, let the Sentinels forget it: run redis_ha.sentinel.forget with its address in servers.",
+        remedy="Start it. If it is gone for good, let the Sentinels forget it: run redis_ha.sentinel.forget with -e forget_servers=HOST:PORT.",
     ),
     case_after(
         id="one is heard by others",

@@ -42,7 +42,7 @@ CASES = [
         ),
         "warning",
         ("replica 10.0.0.9:6379 does not answer, and the Sentinels still list it",),
-        "Start it. If it is gone for good, let the Sentinels forget it: run redis_ha.sentinel.forget with its address in servers.",
+        "Start it. If it is gone for good, let the Sentinels forget it: run redis_ha.sentinel.forget with -e forget_servers=HOST:PORT.",
     ),
     Case(
         "a replica that nobody lists",

@@ -261,7 +261,7 @@ CASES = [
             " still counts in elections: the majority is 2 of 3",
         ),
         "Start each such Sentinel, or make it reachable. If one is gone for good, let the others forget it: run"
-        " redis_ha.sentinel.forget with its address in servers.",
+        " redis_ha.sentinel.forget with -e forget_servers=HOST:PORT.",
     ),
     Case(
         "a copied configuration",
