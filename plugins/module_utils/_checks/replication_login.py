@@ -13,7 +13,7 @@ from collections.abc import Mapping, Sequence
 from .._model.address import Address
 from .._model.finding import WARNING, Check, finding, not_known, ok, refusal
 from .._model.snapshot import NodeView, Snapshot
-from .._model.wording import joined
+from .._model.wording import joined, joined_by_fault
 from .._state.saving import how_to_save
 from .context import CheckContext
 from .spec import CheckSpec
@@ -85,7 +85,7 @@ def _login_check(snapshot: Snapshot, follower: Address, texts: Mapping[Address, 
     part = "the master" if snapshot.same(follower, snapshot.master_address) else "a replica"
     without = node is not None and node.master_auth_set is False
     lacks = "because it has no masterauth" if without else "with its own masteruser and masterauth"
-    errors = "; ".join(f"{leader}: {text}" for leader, text in texts.items())
+    errors = joined_by_fault(f"{leader}: {text}" for leader, text in texts.items())
     return refusal(
         "replication_login",
         f"{follower} ({part}) would fail to replicate from a new master {lacks} ({errors})",
