@@ -109,8 +109,8 @@
 
 - name: Fail if this deployment has failed
   ansible.builtin.fail:
-    # Only a user's own play can have a rescue that needs the cause again.
+    # The table has just told why it was refused. Only a user's own play can have a rescue that needs that again.
     msg: >-
-      {{ inventory_hostname ~ ' has failed, for the reason above.' if redis_ha_playbook is defined
+      {{ inventory_hostname ~ ' has failed, as shown above. ' ~ __fleet_remedy if redis_ha_playbook is defined and __fleet_is_refused
          else __fleet_failure.msg | default('no message was returned', true) }}
   when: __fleet_failure | length > 0

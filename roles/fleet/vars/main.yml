@@ -18,6 +18,10 @@ __fleet_seen:
   waivers: "{{ __precheck_guard.options.waivers | default([]) }}"
   report_files: "{{ report_files | default({}) }}"
 __fleet_artifact: "{{ __fleet_seen | redis_ha.sentinel.decide('fleet') }}"
+__fleet_remedy: "{{ fleet_result.masters | map(attribute='remedy') | select | unique | join(' ') }}"
+__fleet_is_refused: >-
+  {{ __fleet_remedy | length > 0 and (__fleet_failure.msg | default('')).endswith(__fleet_remedy)
+     and fleet_result.masters | map(attribute='outcome') is subset(['refused', 'not_fit']) }}
 # A placeholder until the deployment has a result. It stays if a hook's host is unreachable, because then no further
 # task runs, not even a rescue.
 __fleet_begun:
