@@ -166,7 +166,7 @@
       failed_when: >-
         misled_move.outcome | default('') != 'refused' or misled_move.changed or misled_move.error != 'replication_login' or
         not misled_move.msg.startswith(second ~ ' (the master) would fail to replicate from a new master with its own masteruser and masterauth (' ~
-        nodes[0] ~ ': ')
+        nodes[0])
       vars: *local
 
     - name: Check before a move
@@ -186,10 +186,10 @@
           - health.checks | selectattr('status', 'eq', 'critical') | map(attribute='detail') | first == expected
         quiet: true
       vars:
-        said: "it refuses the login: invalid username-password pair{{ '' if deployment == 'old' else ' or user is disabled' }}"
+        said: "refuse the login: invalid username-password pair{{ '' if deployment == 'old' else ' or user is disabled' }}"
         expected: >-
           {{ second }} (the master) would fail to replicate from a new master with its own masteruser and masterauth
-          ({{ nodes[0] }}: {{ said }}; {{ nodes[2] }}: {{ said }})
+          ({{ nodes[0] }}, {{ nodes[2] }} {{ said }})
 
     - name: Give it back
       ansible.builtin.raw: "{{ (on_master + [node_password]) | map('quote') | join(' ') }}"

@@ -214,7 +214,7 @@ def test_playbook_explains_why_group_vars_password_was_not_loaded(
         command = f"cd {tmp_path} && ansible-playbook playbook/site.yml -i inventory --check"
         command += f" -e sentinels={three.sentinel_addresses[0]}"
         status, output = workspace.type(command)
-        advice = "as with --limit redis_nodes" if place == "inventory" else "group_vars beside the inventory"
+        advice = "as with --limit redis_nodes" if place == "inventory" else "group_vars/all, beside the inventory"
         assert (status, advice in output.rpartition("FAILED!")[2]) == (2, True), output
         if place == "playbook":
             (tmp_path / "playbook/group_vars").rename(tmp_path / "inventory/group_vars")
