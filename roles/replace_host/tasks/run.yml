@@ -62,6 +62,12 @@
       register: __replace_host_failure
       changed_when: false
 
+    - name: Save that the plan has failed
+      ansible.builtin.set_fact:
+        replace_host_plan: "{{ replace_host_plan | combine({'failed': true}) }}"
+      no_log: "{{ __redis_ha_guard.hides_results | default(false) }}"
+      when: replace_host_plan.error | default(none) is truthy
+
 - name: Close the maintenance window
   ansible.builtin.import_role:
     name: redis_ha.sentinel.window
