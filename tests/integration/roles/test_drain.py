@@ -70,7 +70,8 @@ def test_drain_playbook_fails_when_masters_remain_on_host(two_hosts: Deployment,
     assert run.status == "failed"
     assert "refused" in run.message
     assert "is on a host to avoid" in run.message
-    assert run.stdout.count("Drain fewer hosts") == 2 * len(NAMES), "once in the plan, and once in the result"
+    before_the_error = run.stdout.rpartition("TASK [")[0]
+    assert before_the_error.count("Drain fewer hosts") == run.message.count("Drain fewer hosts") == len(NAMES)
     assert run.artifacts["redis_ha_drain"]["left"] == list(NAMES)
 
 

@@ -57,7 +57,7 @@ def test_postcheck_fails_when_master_rejects_marker_key(deployment: Deployment, 
         master.command("CONFIG", "SET", "maxmemory", "0")
     assert run.status == "failed"
     told = " ".join(run.message.split())
-    assert re.search(rf"FAILED marker: {master.address}: .*'maxmemory'\. The master refuses the write", told)
+    assert re.search(rf"{master.address}: .*'maxmemory'\. The master refuses the write.*check marker", told)
     assert run.result("Verify that a test write")["master"]["port"] == master.port
 
 

@@ -66,7 +66,8 @@ def test_recover_promotes_nothing_when_refused_unconfirmed_or_in_check_mode(
     variables = {"sentinels": ",".join(deployment.sentinel_addresses), "report_directory": str(tmp_path)}
     refused = workspace.run("recover.yml", variables)
     assert "no node of mymaster answers" in refused.message
-    assert refused.stdout.count("set nodes") == 1
+    before_the_error = refused.stdout.rpartition("TASK [")[0]
+    assert (before_the_error.count("set nodes"), refused.message.count("set nodes")) == (0, 1)
     assert "needs master_name" in workspace.run("recover.yml", {**variables, "target": replica.address}).message
     named = {**variables, "master_name": NAME, "nodes": replica.address}
     planned = workspace.run("recover.yml", named, check=True)
