@@ -103,7 +103,7 @@
         hint: "redis_ha_{{ option }} is set, but a module reads no variables.
           Pass the variable in the option {{ option }}, or use a playbook of the collection."
         correct: Correct {{ option }}. For an ACL user, also check {{ option | replace('password', 'username') }}.
-        unset: "It has no password: unset {{ option }}. If the others have one, set its requirepass instead."
+        unset: "None is needed there: unset {{ option }}. If the others have one, set requirepass instead."
         ending: " {{ said }} {{ {missing: hint, invalid: correct, not_wanted: unset}[said] }}"
 
     - name: Name a user where Sentinel knows a password only
@@ -166,7 +166,7 @@
       failed_when: >-
         misled_move.outcome | default('') != 'refused' or misled_move.changed or misled_move.error != 'replication_login' or
         not misled_move.msg.startswith(second ~ ' (the master) would fail to replicate from a new master with its own masteruser and masterauth (' ~
-        nodes[0])
+        nodes[0] ~ ': ')
       vars: *local
 
     - name: Check before a move

@@ -143,7 +143,7 @@ def _report_foreign(snapshot: Snapshot, foreign: Sequence[NodeView]) -> list[Che
             f"seem to belong to another deployment: {'; '.join(map(_describe_foreign, foreign))}",
             "If the data of such a node matter, act now: Sentinel makes it a replica of this deployment's master,"
             " which empties it. That takes 10 to 20 s if the node is a master, and failover-timeout if it is a"
-            f" replica. If it is a master, {_how_to_forget_master(snapshot)} If it is a replica, run"
+            f" replica. If it is a master, {_how_to_forget_master(snapshot)} If it is a replica, run the module"
             f" redis_ha.sentinel.forget with master_name={snapshot.master_name} and the node in servers."
             " If the node belongs to this deployment and was away too long to be recognised, save what only it has,"
             " empty it, and start it as a replica.",

@@ -46,9 +46,27 @@ def test_requirepass_mends_the_only_node_without_a_password(workspace):
     command = f"{LOGIN} {ad_hoc('target=192.0.2.23:6379')} --check"
     with sites.healthy(workspace) as site, site.deployment.nodes()[2].client() as replica:
         replica.config_set("requirepass", "")
-        assert "set its requirepass" in last_error(site.type(command)[1])
+        assert "set requirepass" in last_error(site.type(command)[1])
         replica.config_set("requirepass", sites.PASSWORD)
         status, output = site.type(command)
+        assert status == 0, output
+
+
+def test_right_file_mends_a_key_that_was_given_as_the_ca(workspace):
+    with sites.tls(workspace) as site:
+        files = site.deployment.tls
+        given = {"tls": True, "client_cert_file": str(files.client.cert), "client_key_file": str(files.client.key)}
+        refusal = ask(site, "failover", **given, ca_certs=str(files.client.key))
+        assert "ca_certs" in refusal["msg"]
+        assert "names the right file" in refusal["remedy"]
+        assert ask(site, "failover", **given, ca_certs=str(files.ca))["outcome"] == "switched"
+
+
+def test_number_of_seconds_mends_a_timeout_with_a_unit(workspace):
+    command = f"{LOGIN} {FAILOVER} --check -e failover_timeout="
+    with sites.healthy(workspace) as site:
+        assert "a number of seconds" in last_error(site.type(f"{command}2m")[1])
+        status, output = site.type(f"{command}120")
         assert status == 0, output
 
 
