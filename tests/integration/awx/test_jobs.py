@@ -349,4 +349,4 @@ def test_status_job_uses_vault_passwords_without_leaking_them(deployment: Deploy
 def test_job_without_credential_fails_and_names_missing_password(deployment: Deployment, workspace: Workspace) -> None:
     run = workspace.run("status.yml", survey("status", deployment))
     assert run.status == "failed"
-    assert "REDIS_SENTINEL_PASSWORD" in run.message or "sentinel_password" in run.message
+    assert 'attach a credential with "Password of the Sentinels"' in run.message

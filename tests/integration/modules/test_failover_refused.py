@@ -256,7 +256,7 @@ def test_switchover_refuses_when_master_or_other_replica_has_wrong_masterauth() 
             result = refused(passwords, redis_password="of-the-nodes", target=target.address)
             assert result["error"] == "replication_login"
             assert f"{node.address} ({part}) would fail to replicate from a new master" in result["msg"]
-            assert f"({target.address}" in result["msg"]
+            assert f"({target.address}: " in result["msg"]
             assert not re.search("of-the-nodes|of-yesterday", str(result))
             node.command("CONFIG", "SET", "masterauth", "of-the-nodes")
         result = run_module(

@@ -11,6 +11,7 @@ from __future__ import annotations
 import importlib.util
 import json
 import re
+import socket
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -261,13 +262,13 @@ def test_error_explains_why_configured_password_did_not_reach_module(site):
 
 @exhaustive
 @pytest.mark.parametrize(
-    ("words", "named"), [("", "set redis_ha_delegate_to"), ("-e redis_ha_delegate_to=stg2", "ran on stg2")]
+    ("words", "named"), [("", "(redis_ha_delegate_to)"), ("-e redis_ha_delegate_to=stg2", "ran on stg2")]
 )
 def test_unreachable_sentinel_error_names_delegate_or_suggests_setting_one(site, words, named):
-    with Deployment("redis-7.0", replicas=0, sentinels=1) as stopped:
-        stopped.sentinels[0].stop()
-        status, output = site.run(f"status -e sentinels={stopped.sentinel_addresses[0]} {words}")
-    assert (status, named in output) == (2, True)
+    # A port with a full backlog drops new connections, as a firewall does.
+    with socket.create_server(("127.0.0.1", 0), backlog=0) as port, socket.create_connection(port.getsockname()):
+        status, output = site.run(f"status -e sentinels=127.0.0.1:{port.getsockname()[1]} {words}")
+    assert (status, named in " ".join(output.split())) == (2, True), output
 
 
 @exhaustive
