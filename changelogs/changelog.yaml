@@ -982,3 +982,60 @@ releases:
     fragments:
       - 1.5.0.yml
     release_date: '2027-01-02'
+  1.6.0:
+    changes:
+      bugfixes:
+        - A replica that replicates but accepts no connection, as with ``bind 127.0.0.1``,
+          is no longer said to be down.
+        - The remedies for ``replica-read-only no``, missing permissions and disabled
+          commands now say to fix every node. After a fix of the master alone, the
+          failback was refused.
+        - The terminal and the reports no longer count a check as passed, or a replica
+          as out of sync, if the node could not be asked.
+        - drain - a distant server no longer counts as overloaded, which made the
+          drain move one master at a time.
+        - drain - with a Sentinel 25 ms away or more, up to 16 masters now share one
+          wait for their raised priorities, instead of waiting up to 10 s each, unless
+          ``max_parallel`` is 1. The roles ``move_back``, ``replace_host`` and ``rolling``
+          gain the same.
+        - failover - a run that chooses another replica because the first is stuck
+          now heeds a near ``not_after`` like the first plan, and keeps the true ``promotion_reason``.
+        - failover, drain - if the replica restarted while Sentinel promoted it, the
+          run could demote that replica and still take it for the new master, which
+          left no master for a minute. The run now rolls back to the old master.
+        - failover, drain - on Redis 8, writes pause again, instead of being refused,
+          on a master that has changed a search alias or dictionary. The ACL user
+          does not need ``+command|info`` for that.
+        - recover - warn of a master that restarts twice while it loads, and wait
+          for it until ``timeout`` instead of refusing at once.
+        - roles - a fact that a hook sets for all hosts replaces an earlier small
+          number or boolean again, even if the hook delegates another value to one
+          host.
+        - roles - every host gets a fact from a role that a hook includes, even if
+          the hook also copies it to ``localhost``.
+        - status_info, health_check, failover - advise waiting if Sentinel will replace
+          a dead master with a current replica. Starting that master kept Sentinel
+          from failing over while it loaded, and after a crash of its host lost the
+          writes that its append-only file lacked.
+      minor_changes:
+        - A failed run tells its cause once, in its last error, with the likeliest
+          fix for the way in which it was started. Rarer causes are in the reference.
+        - A run warns if ``-e`` has another word for an option, such as ``new_master``
+          for ``target``, or if an ad-hoc command has an option outside ``-a``.
+        - A successful run repeats less. A dry run lists the clients once, says that
+          it could not test ``redis.conf``, and leaves the usual steps to ``-v`` and
+          the report.
+        - failover, drain - a note says why Sentinel promotes the replica, for example
+          because of a ``client-reconfig-script``.
+      release_summary: A mistake gets one short error, and a drain with a distant
+        Sentinel is fast again. The advice on a dead master no longer delays Sentinel's
+        failover.
+    fragments:
+      - crash.yml
+      - drain.yml
+      - errors.yml
+      - hooks.yml
+      - outage.yml
+      - output.yml
+      - summary.yml
+    release_date: '2027-01-03'
