@@ -11,7 +11,6 @@ from __future__ import annotations
 import importlib.util
 import json
 import re
-import socket
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -19,6 +18,7 @@ import pytest
 import yaml
 
 from lab import Deployment
+from lab.faults.node_faults import blackhole_address
 from lab.runners.manual_pages import code_blocks, documented_command
 from lab.runners.playbooks import Workspace
 
@@ -265,9 +265,8 @@ def test_error_explains_why_configured_password_did_not_reach_module(site):
     ("words", "named"), [("", "(redis_ha_delegate_to)"), ("-e redis_ha_delegate_to=stg2", "ran on stg2")]
 )
 def test_unreachable_sentinel_error_names_delegate_or_suggests_setting_one(site, words, named):
-    # A port with a full backlog drops new connections, as a firewall does.
-    with socket.create_server(("127.0.0.1", 0), backlog=0) as port, socket.create_connection(port.getsockname()):
-        status, output = site.run(f"status -e sentinels=127.0.0.1:{port.getsockname()[1]} {words}")
+    with blackhole_address() as address:
+        status, output = site.run(f"status -e sentinels={address} {words}")
     assert (status, named in " ".join(output.split())) == (2, True), output
 
 
