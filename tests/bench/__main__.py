@@ -39,7 +39,10 @@ def main(words: Sequence[str]) -> int:
     except LabError as error:
         print(f"bench: {error}", file=sys.stderr)
         return 2
-    print("\n".join([tables(record), "", *aims(record)]))
+    print(tables(record))
+    if ratios := aims(record):
+        print("\nRatios that the developers aim for. They vary with the machine, and a miss does not fail the run:")
+        print("\n".join(ratios))
     if options.page:
         options.page.write_text(filled_in(options.page.read_text(), record))
     return int(bool(record.failures) or any(move.lost for move in record.moves if move.turn.case.strategy == "fenced"))
