@@ -54,7 +54,7 @@
     check_tls: Set client_cert_file and client_key_file to a valid certificate from the servers' CA, and check ca_certs.
     also_client: Unless the servers have tls-auth-clients no, also set client_cert_file and client_key_file.
     no_tls: Use its TLS port, or turn off tls or sentinel_tls. If this is its TLS port, it may be stalled.
-    check_option: Correct this option; ansible-doc shows its format and range.
+    check_option: Check that each option names the right file, on the host that runs the module.
     failed: "the TLS handshake failed:"
     unknown_authority: its certificate is not signed by a trusted CA (self-signed certificate in certificate chain)
     client_refused: it rejects the client certificate, or requires one
