@@ -25,7 +25,7 @@ from lab import Deployment, Process, find_server
 from lab.faults.outages import clog_replication, crashing_before_fsync, slow_down_saving
 from lab.servers.deployment import ServerPlacement
 from lab.servers.files import edit_config_file
-from lab.servers.queries import NAME, reported_master
+from lab.servers.queries import NAME, info, reported_master
 
 WRITE_INTERVAL_S = 0.2
 BALLAST_KEYS = 5000
@@ -177,6 +177,10 @@ class Stage:
         self._background = ThreadPoolExecutor(1)
 
     def fill(self) -> None:
+        # After a diskless sync, the stream can start a second late. A short history would then reach no replica.
+        self.deployment.wait_for(
+            lambda: all(info(node)["master_repl_offset"] for node in self.nodes), 30, "the replication stream"
+        )
         if self._plan.loads_slowly:
             # One command each, since a node that loads answers only between commands.
             with self.nodes[0].client(60) as client, client.pipeline(transaction=False) as pipeline:
