@@ -123,12 +123,13 @@ def _changed_names(host: str) -> list[str]:
 
 def _ambiguous_names(task_vars: Mapping[str, Any], host: str) -> list[str]:
     """List the facts of a host that a hook could set again unnoticed, because Python shares one object for the value."""
-    return [
-        str(name)
-        for name, it in Inventory(task_vars).set_by_tasks(host).items()
-        # Ansible's own subclasses of int and str are never shared.
-        if it is None or (type(it) in (int, bool) and it in _SHARED_NUMBERS) or (type(it) is str and len(it) <= 1)
-    ]
+    return [str(name) for name, it in Inventory(task_vars).set_by_tasks(host).items() if _is_shared(it)]
+
+
+def _is_shared(value: Any) -> bool:
+    # The exact type matters: Ansible's own subclasses of int and str are never shared.
+    kind = type(value)
+    return value is None or (kind in (int, bool) and value in _SHARED_NUMBERS) or (kind is str and len(value) <= 1)
 
 
 def _saved(host: str) -> dict[str, Any]:
