@@ -103,7 +103,7 @@
         hint: "redis_ha_{{ option }} is set, but a module reads no variables.
           Pass the variable in the option {{ option }}, or use a playbook of the collection."
         correct: Correct {{ option }}. For an ACL user, also check {{ option | replace('password', 'username') }}.
-        unset: "None is needed there: unset {{ option }}. If the others have one, set requirepass instead."
+        unset: "No password is set there: unset {{ option }}. If the others have one, set requirepass instead."
         ending: " {{ said }} {{ {missing: hint, invalid: correct, not_wanted: unset}[said] }}"
 
     - name: Name a user where Sentinel knows a password only

@@ -27,7 +27,9 @@ LOAD_CERTIFICATE = (
 NAME_A_SENTINEL = "Name a Sentinel with sentinels=HOST:26379, or export REDIS_SENTINELS."
 GIVE_PASSWORD = "Export {exported}, or set {option}."
 CORRECT_PASSWORD = "Correct {exported} or {option}. For an ACL user, also check {user}."
-DROP_PASSWORD = "None is needed there: omit {exported} and {option}. If the others have one, set requirepass instead."
+DROP_PASSWORD = (
+    "No password is set there: omit {exported} and {option}. If the others have one, set requirepass instead."
+)
 CHECK_ADDRESS = "Check the address and port: Sentinels usually use 26379."
 DELEGATE = "(delegate_to)"
 FOR_A_DRAIN = "(for a drain, master_names)"

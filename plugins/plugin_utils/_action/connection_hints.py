@@ -110,7 +110,7 @@ def _login_hint(template: str, names: Mapping[str, str], context: ModuleContext)
     is_exported = option not in context.given and exported in context.exported and context.sees_environment
     source = exported if is_exported else variable
     if template == access.DROP_PASSWORD:
-        return f"None is needed there: unset {source}. If the others have one, set requirepass instead."
+        return f"No password is set there: unset {source}. If the others have one, set requirepass instead."
     if template == access.CORRECT_PASSWORD:
         return f"Correct {source}. For an ACL user, also check {context.name_of(names['user'])}."
     if option in context.given or is_exported:
