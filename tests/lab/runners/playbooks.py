@@ -133,7 +133,8 @@ class Workspace:
 
     def __init__(self, *, pipelining: bool = True) -> None:
         self.python = PYTHON
-        self.folder = Path(tempfile.mkdtemp(prefix="redis-ha-runner-"))
+        # Ansible tries to parse the path of its home as Python. After a hyphen, a random name like `3in...` causes a SyntaxWarning.
+        self.folder = Path(tempfile.mkdtemp(prefix="redis-ha-runner_"))
         self.home = self.folder / "home"
         self.reports = self.folder / "reports"
         self.home.mkdir()
