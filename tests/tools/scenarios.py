@@ -300,7 +300,8 @@ def _environment(run: Run, docker_host: str) -> Iterator[dict[str, str]]:
         "ANSIBLE_NOCOLOR": "1",
         "TERM": "dumb",
     }
-    with temporary_run_folder("redis-ha-scenarios-") as folder:
+    # Workspaces are made in here, so the prefix ends as theirs does.
+    with temporary_run_folder("redis-ha-scenarios_") as folder:
         for name in _FOLDER_VARIABLES:
             environment[name] = str(folder / name.lower())
             Path(environment[name]).mkdir()

@@ -20,7 +20,7 @@ from lab.checkout import CHECKOUT
 from lab.containers.docker_cli import DockerCommandError, docker
 
 RUN_LABEL = "redis-ha-sentinel.run"
-FOLDER_PREFIXES = ("redis-ha-scenarios-", "redis-ha-docker-")
+FOLDER_PREFIXES = ("redis-ha-scenarios", "redis-ha-docker-")
 _TEMPORARY_PREFIXES = (
     *FOLDER_PREFIXES,
     *("redis-ha-base-", "redis-ha-image-"),
