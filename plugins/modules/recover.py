@@ -148,7 +148,8 @@ outcome:
   type: str
   sample: switched
 old_master:
-  description: The master that the Sentinels reported. Null if they disagreed or did not answer.
+  description: The master that the Sentinels reported. Null if they disagreed or did not answer. If Sentinel fails over
+    while the run waits, this is already the new master.
   returned: always
   type: dict
   contains:
