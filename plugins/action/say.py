@@ -13,6 +13,7 @@ from ansible.release import __version__
 from ..module_utils._input.secrets import printable
 from ..plugin_utils._action.terminal import Terminal
 from ..plugin_utils._common.display import quiet
+from ..plugin_utils._common.results import DEFERRED
 
 _FAILS_AS_JSON = tuple(map(int, __version__.split(".")[:2])) < (2, 19)
 """Whether Ansible prints a failure only as one line of JSON, from which no command can be copied."""
@@ -32,8 +33,7 @@ class ActionModule(ActionBase):
         lines = [printable(str(line)) for line in self._task.args.get("lines") or ()]
         failure = printable(str(self._task.args.get("failure") or ""))
         if failure and self._task.args.get("defer_remedy"):
-            # The role fails again after its summary, and gives the cause and the remedy then.
-            failure, result["defer_remedy"] = "The run stops here. Its last task says why.", True
+            failure = DEFERRED
         if _FAILS_AS_JSON and "\n" in failure:
             lines += failure.splitlines()
         if lines:
@@ -41,7 +41,7 @@ class ActionModule(ActionBase):
         if warning := printable(str(self._task.args.get("warning") or "")):
             self._display.warning(warning)
         if failure:
-            keys = ("error",) if "defer_remedy" in result else ("error", "remedy")
+            keys = ("error",) if failure == DEFERRED else ("error", "remedy")
             cause = {key: self._task.args[key] for key in keys if key in self._task.args}
             return {**result, **cause, "changed": False, "failed": True, "msg": failure}
         return quiet({**result, "changed": False, "msg": lines}, self._display.verbosity)

@@ -31,6 +31,7 @@ DOCUMENTATION:
         - approval
         - batch
         - batch_failure
+        - deferral
         - drain
         - drill
         - failover

@@ -13,7 +13,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ..module_utils._input.secrets import printable
 from ..plugin_utils._common.host_match import host_addresses
-from ..plugin_utils._common.results import Result
+from ..plugin_utils._common.results import Result, is_deferred
 from ..plugin_utils._common.text import listed
 from ..plugin_utils._records.parser import parse
 from ..plugin_utils._records.switchover import Drain, Switchover
@@ -46,6 +46,7 @@ DECISIONS: dict[str, Callable[..., dict[str, Any]]] = {
     "approval": changes.review,
     "batch": batch.plan,
     "batch_failure": batch.failure,
+    "deferral": lambda failed: {"is_deferred": is_deferred(failed)},
     "drain": drain.flow,
     "drill": drill.flow,
     "failover": failover.flow,

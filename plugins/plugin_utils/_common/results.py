@@ -17,6 +17,16 @@ from .text import listed
 Result = Mapping[str, Any]
 
 NOT_KNOWN_WHY = "no message was returned"
+DEFERRED = "The run stops here. Its last task says why."
+"""The message of a task whose role fails again after its summary, and gives the cause and the remedy then."""
+
+
+def is_deferred(failed: Result) -> bool:
+    """Return whether a failed task has left its cause for the end of the run.
+
+    The result has no key for this, because Ansible prints every key of a failure.
+    """
+    return bool(failed.get("msg") == DEFERRED)
 
 
 def unless_skipped(result: Any) -> Result:

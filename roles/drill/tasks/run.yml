@@ -63,7 +63,9 @@
     - name: Save the error
       redis_ha.sentinel.keep:
         value:
-          cause: "{{ {'msg': __drill_refusal} if ansible_failed_result.defer_remedy is defined else ansible_failed_result | default({}) }}"
+          cause: >-
+            {{ {'msg': __drill_refusal} if (ansible_failed_result | default({}) | redis_ha.sentinel.decide('deferral')).is_deferred
+               else ansible_failed_result | default({}) }}
       register: __drill_failure
 
     - name: Save that the pre-check could not run

@@ -71,7 +71,9 @@
       ansible.builtin.import_role:
         name: redis_ha.sentinel.precheck
         tasks_from: save
-      when: __failover_options.precheck and __failover_error.cause.defer_remedy is defined and precheck_result.checks is not defined
+      when:
+        - __failover_options.precheck and precheck_result.checks is not defined
+        - (__failover_error.cause | redis_ha.sentinel.decide('deferral')).is_deferred
 
 - name: Write the report and the history, and show the result
   redis_ha.sentinel.close_window:

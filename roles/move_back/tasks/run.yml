@@ -77,7 +77,7 @@
       redis_ha.sentinel.keep:
         value: >-
           {{ move_back_result if move_back_result is failed
-             else __move_back_refusal if 'defer_remedy' in ansible_failed_result else ansible_failed_result }}
+             else __move_back_refusal if (ansible_failed_result | redis_ha.sentinel.decide('deferral')).is_deferred else ansible_failed_result }}
       register: __move_back_failure
 
 - name: Close the maintenance window

@@ -13,10 +13,10 @@
     max_link_silence: "{{ __precheck_options.max_link_silence }}"
     patience: "{{ __precheck_options.patience }}"
     check_config_writable: "{{ __precheck_options.check_config_writable }}"
-  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
-  become: false
   register: precheck_result
   failed_when: precheck_result is failed and not __precheck_defer_remedy | default(false)
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+  become: false
 
 - name: Show the result of the pre-check
   redis_ha.sentinel.say:

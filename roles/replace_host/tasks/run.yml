@@ -57,7 +57,7 @@
     - name: Save the error
       redis_ha.sentinel.keep:
         value: >-
-          {{ (replace_host_plan if 'defer_remedy' in ansible_failed_result else ansible_failed_result)
+          {{ (replace_host_plan if (ansible_failed_result | redis_ha.sentinel.decide('deferral')).is_deferred else ansible_failed_result)
              | redis_ha.sentinel.decide('hook_cause', ansible_failed_task.no_log | default(false), ansible_failed_task.action | default('')) }}
       register: __replace_host_failure
       changed_when: false

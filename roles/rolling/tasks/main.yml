@@ -101,7 +101,7 @@
       redis_ha.sentinel.keep:
         value: >-
           {{ {'msg': rolling_plan.refusal, 'error': __rolling_topology.error | default(none)}
-             if 'defer_remedy' in ansible_failed_result else ansible_failed_result }}
+             if (ansible_failed_result | redis_ha.sentinel.decide('deferral')).is_deferred else ansible_failed_result }}
       register: __rolling_failure
 
     - name: Close the maintenance window

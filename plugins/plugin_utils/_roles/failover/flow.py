@@ -13,7 +13,7 @@ from typing import Any
 
 from ....module_utils._model.no_log import is_masked
 from ....module_utils._model.notes import warning, warnings_of
-from ..._common.results import Result, waive
+from ..._common.results import Result, is_deferred, waive
 from ..._records.health import WARNING, Check
 from ..._records.parser import parse
 from ..._records.switchover import Switchover
@@ -52,7 +52,7 @@ def flow(registered: Result) -> dict[str, Any]:
     checked = _postcheck_verdict(results)
     if results.hook_failed:
         results = replace(results, error=results.hook_error)
-    elif results.error.cause.raw.get("defer_remedy"):
+    elif is_deferred(results.error.cause.raw):
         results = replace(results, error=_rebuild_deferred_error(results))
     elif checked["failure"] and not results.error.raw:
         error = {"cause": {"msg": checked["failure"]}, "task": "Run the post-check"}
