@@ -26,6 +26,8 @@ additional_build_steps:
   # collections/requirements.yml names a Git repository.
   prepend_galaxy:
     - RUN $PKGMGR install -y git-core
-  # ansible-core imports what cryptography 51 deprecates. Each job would begin with a warning about it.
   append_final:
+    # Each job starts in a new container, and would compile the collection again.
+    - RUN $PYCMD -m compileall -q --invalidation-mode checked-hash /usr/share/ansible/collections/ansible_collections/redis_ha
+    # ansible-core imports what cryptography 51 deprecates. Each job would begin with a warning about it.
     - ENV PYTHONWARNINGS="ignore:DSA is deprecated"

@@ -38,6 +38,7 @@ not_installed:
   type: bool
 """
 
+import gc
 import importlib
 import os
 import sys
@@ -60,11 +61,19 @@ def _load(path: str) -> ModuleType:
     """Import a module of this collection from its file, with the ``module_utils`` beside it."""
     folder, file = os.path.split(path)
     modules = str(__package__)
+    plugins = modules.rpartition(".")[0]
     sys.modules[modules].__path__.append(folder)
-    sys.modules[modules.rpartition(".")[0]].__path__.append(os.path.dirname(folder))
+    sys.modules[plugins].__path__.append(os.path.dirname(folder))
     # ansible-galaxy would take a new folder in the collection for a modification.
     sys.dont_write_bytecode = True
-    return importlib.import_module(f"{modules}.{os.path.splitext(file)[0]}")
+    # This package turns on the cache of bytecode, which is outside of the collection.
+    importlib.import_module(f"{plugins}.plugin_utils")
+    # What is loaded stays until the end, so the garbage collector need not search it, now or at the exit.
+    gc.disable()
+    module = importlib.import_module(f"{modules}.{os.path.splitext(file)[0]}")
+    gc.freeze()
+    gc.enable()
+    return module
 
 
 def main() -> None:

@@ -27,6 +27,7 @@ from lab.errors import LabError
 from lab.runners.modules import PYTHON
 
 AWX = CHECKOUT / "awx"
+_BYTECODE = CHECKOUT / ".cache" / "ansible" / "redis_ha_bytecode"
 _YOUNG_S = 1.0
 
 
@@ -137,7 +138,10 @@ class Workspace:
         self.folder = Path(tempfile.mkdtemp(prefix="redis-ha-runner_"))
         self.home = self.folder / "home"
         self.reports = self.folder / "reports"
-        self.home.mkdir()
+        (self.home / "ansible").mkdir(parents=True)
+        # Like a user's runs, all but the first find the collection's bytecode.
+        _BYTECODE.mkdir(0o700, parents=True, exist_ok=True)
+        (self.home / "ansible" / _BYTECODE.name).symlink_to(_BYTECODE)
         # A module that is killed leaves its unpacked files here.
         self.temporary = self.folder / "tmp"
         self.temporary.mkdir()
