@@ -181,8 +181,8 @@ class ActionModule(WindowAction):
         if not self._has_one_master:
             return {}
         result = self.description["result"]
-        earlier = shared_notes(verdict.earlier)
-        return {**result, "way_back": verdict.failback or None, "notes": [*result.get("notes", ()), *earlier]}
+        notes = [*result.get("notes", ()), *shared_notes(verdict.earlier), *self.description.get("hook_warnings", ())]
+        return {**result, "way_back": verdict.failback or None, "notes": notes}
 
     def _report_option(self, name: str, scope: Mapping[str, Any]) -> Any:
         """Evaluate the variable ``report_NAME``, falling back on its default if it is empty or invalid.

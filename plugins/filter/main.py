@@ -78,8 +78,8 @@ def decide(results: Any, role: str, *arguments: Any) -> dict[str, Any]:
 
 
 def find_task_files(options: Result, role: str, search_path: list[str]) -> dict[str, Any]:
-    """Locate the user's task files (hooks) that are named in a role's options."""
-    return task_files.find(options, role, search_path, context.CLIARGS.get("args") or ())
+    """Locate and read the user's task files (hooks) that are named in a role's options."""
+    return task_files.examine(options, role, search_path, context.CLIARGS.get("args") or ())
 
 
 def result_lines(result: Result, module: str, master_name: str = "", is_brief: bool = False) -> list[str]:

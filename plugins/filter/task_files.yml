@@ -39,5 +39,7 @@ EXAMPLES: |
 
 RETURN:
   _value:
-    description: For each option, the path in C(files), and in C(missing) a sentence if the file does not exist.
+    description:
+      - For each option, the path in C(files), in C(missing) a sentence if the file does not exist, and in C(rejected)
+        one if Ansible cannot load it. C(warnings) lists the faults that may do no harm.
     type: dict

@@ -26,6 +26,7 @@ options:
     description:
       - What the role says of its run. Only C(role) and C(guard), the result of its first task, are required.
       - C(title) is the title of the report, and C(task_files) are the hooks of the role.
+      - C(hook_warnings) are added to the notes of a single switchover.
       - C(results) are results of M(redis_ha.sentinel.drain), or results in the form of M(redis_ha.sentinel.failover).
       - C(plan) is the plan of the role. A dry run exports its changes, which bind the next job of a workflow.
       - With C(only_plans), a run outside check mode counts as a dry run. C(planned_loss) begins the headline.

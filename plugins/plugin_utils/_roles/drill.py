@@ -9,6 +9,7 @@ redis_ha.sentinel.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
@@ -18,6 +19,7 @@ from ...module_utils._model.address import Address
 from ...module_utils._model.identity import is_name
 from .._common.host_match import as_listed, host_of, host_part, hosts_of
 from .._common.results import Result, waive
+from .._common.text import clean
 from .._records.drill import Drill
 from .._records.health import Health
 from .._records.move import read_move
@@ -37,6 +39,7 @@ class DrillRun:
     Attributes:
         hosts: Inventory host -> its addresses.
         history: The text of the history file.
+        trial: The result of :attr:`trial_command`, which only a dry run runs.
         other_steps: The results of the tasks that start watch_failover, wait for that module, and clean up.
         back: The switchover that moved the master back.
         cause: The result of the task that failed.
@@ -58,6 +61,7 @@ class DrillRun:
     precheck_waivers: Names
     postcheck: Result
     postcheck_waivers: Names
+    trial: TaskResult
     stop: TaskResult
     start: TaskResult
     watch: Drill
@@ -75,6 +79,12 @@ class DrillRun:
     def host_to_stop(self) -> str:
         """Return the inventory host on which the master is stopped; empty if none is known."""
         return self.host or host_of(self.expected_master, self.hosts)
+
+    @property
+    def trial_command(self) -> str:
+        """Return a command that changes nothing, and needs what the stop command needs, as far as that is known."""
+        unit = re.fullmatch(r"systemctl (?:stop|kill)(?: --signal=\w+)? (\w[\w@.:-]*)", self.stop_command)
+        return f"systemctl is-active {unit[1]}" if unit else "true"
 
 
 def refusal(run: DrillRun) -> str:
@@ -113,7 +123,16 @@ def refusal(run: DrillRun) -> str:
             f"Name the master's host in drill_host, or set redis_ha_address on that host to {host_part(expected)}. "
             "Nothing was done."
         )
-    return ""
+    return _login_refusal(run)
+
+
+def _login_refusal(run: DrillRun) -> str:
+    if not run.trial.unreachable:
+        return ""
+    return (
+        f"The drill needs {run.host_to_stop}, but Ansible cannot log in ({clean(run.trial.reason).rstrip('.')}). "
+        "Restore the access, or correct drill_host. Nothing was done."
+    )
 
 
 def _may_be_the_same(one: str, other: str) -> bool:
@@ -138,6 +157,11 @@ def plan_lines(run: DrillRun) -> list[str]:
         "loss      writes that the master has not replicated when it stops, "
         "and writes that still reach it after its restart"
     )
+    if run.trial and not run.trial.unreachable and run.trial.raw.get("rc") != 0:
+        lines.append(
+            f"warning   the command {run.trial_command} fails on {run.host_to_stop} ({clean(_error_output(run.trial))}). "
+            "Check become and Python there, and the service in drill_stop_command and drill_start_command."
+        )
     return lines
 
 
@@ -257,6 +281,7 @@ def flow(results: Result) -> dict[str, Any]:
     return {
         "refusal": refusal(run),
         "host": run.host_to_stop,
+        "trial": run.trial_command,
         "plan": plan_lines(run),
         "step_failure": step_failure(run),
         "result": result,

@@ -16,7 +16,7 @@ from .._common.results import Result
 from .._records.health import MasterView
 from .._records.parser import parse
 from .rolling.order import RefusalError
-from .rolling.state_file import read_record
+from .rolling.state_file import StateFileError, explain, read_record
 
 
 def plan_failback(seen: Result) -> dict[str, Any]:
@@ -27,7 +27,7 @@ def plan_failback(seen: Result) -> dict[str, Any]:
 
     Args:
         seen: ``targets`` (name -> ``host:port``), ``state`` (text of a state file, for a run without targets),
-            ``masters`` of topology_info, ``hosts`` (inventory host -> its addresses).
+            ``state_path``, ``masters`` of topology_info, ``hosts`` (inventory host -> its addresses).
     """
     nothing: dict[str, Any] = {"refusal": "", "drains": [], "within_hosts": [], "planned": [], "lines": []}
     masters = seen.get("masters") or {}
@@ -38,14 +38,14 @@ def plan_failback(seen: Result) -> dict[str, Any]:
     try:
         wanted = wanted or dict(read_record(seen.get("state")).masters)
         if not wanted:
-            raise RefusalError(
+            raise StateFileError(
                 "Set move_back_targets to the node for each master, "
                 "or move_back_state_file to the state file of a rolling maintenance."
             )
         for name, address in wanted.items():
             _refuse_unknown_target(name, str(address), masters)
     except RefusalError as refusal:
-        return {**nothing, "refusal": f"{refusal} No master was moved back."}
+        return {**nothing, "refusal": f"{explain(refusal, seen.get('state_path', ''))} No master was moved back."}
     away = {name: str(target) for name, target in wanted.items() if masters[name]["master"] != target}
     planned = [
         {

@@ -36,7 +36,7 @@ def outcome(results: Mapping[str, Result], options: Result, check_mode: bool) ->
 
     Args:
         results: ``plan``, ``finished``, ``attached``, ``compared``, ``drained``, ``detached``, ``forgotten`` and
-            ``failure``. One that has not run is empty.
+            ``failure``. One that has not run is empty. ``task_file`` has ``notes`` on the user's task file.
         options: The options of the role.
         check_mode: Whether the role only plans.
     """
@@ -47,7 +47,8 @@ def outcome(results: Mapping[str, Result], options: Result, check_mode: bool) ->
     changed = any(task.changed for task in taken)
     failure = failure_of(results["failure"])
     keeps_sentinel = plan.sentinel_runs and not options["stop_sentinel_tasks"]
-    notes = [note for task in (plan, tasks["compared"], *taken) for note in task.notes]
+    foreseen = [*plan.notes, *parse(TaskResult, results.get("task_file")).notes]
+    notes = [*foreseen, *(note for task in (tasks["compared"], *taken) for note in task.notes)]
     artifact = {
         "changed": changed,
         "replaced": not (failure or keeps_sentinel or (check_mode and planned)),
@@ -63,7 +64,7 @@ def outcome(results: Mapping[str, Result], options: Result, check_mode: bool) ->
             if node["is_master"]
         ],
         "has_work": bool(planned),
-        "plan": [*planned, *plan.notes] or [plan.msg],
+        "plan": [*planned, *foreseen] or [plan.msg],
         "window": {
             "summary": _summary(plan, options, keeps_sentinel, _overall_outcome(failure, check_mode, planned, changed)),
             "steps": list(dict.fromkeys([*(planned if check_mode else _steps_taken(tasks)), *notes])),

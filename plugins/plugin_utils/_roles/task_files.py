@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Finds the operator's own task files. Ansible would look for them in the collection, where the playbooks are.
+"""Finds and reads the operator's own task files. Ansible would look for them in the collection, where the playbooks are.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -14,9 +14,11 @@ from pathlib import Path
 from typing import Any
 
 from .._common.results import Result
+from .task_syntax import Fault, TaskReader
 
 READY_MADE = ("restart", "reboot", "upgrade")
 """The kinds of maintenance that come with the role rolling."""
+_IN_ORDER = ("before_tasks", "maintenance_tasks", "stop_sentinel_tasks", "after_tasks", "failure_tasks")
 _COLLECTION = Path(__file__).resolve().parents[3]
 
 
@@ -34,8 +36,7 @@ def find(options: Result, role: str, search_path: Sequence[str], playbooks: Sequ
         does not exist, else empty.
     """
     own = [folder for folder in map(str, search_path) if not _is_of_the_collection(folder)]
-    beside = [os.path.dirname(os.path.abspath(path)) for path in playbooks if os.path.isfile(path)]
-    folders = [*(os.path.join(folder, below) for folder in own for below in ("tasks", "")), os.getcwd(), *beside]
+    folders = [*(os.path.join(folder, below) for folder in own for below in ("tasks", "")), *_beside(playbooks)]
     folders = [folder for folder in dict.fromkeys(map(os.path.normpath, folders)) if os.path.isdir(folder)]
     missing = {name: "" for name in options if name.endswith("_tasks")}
     files = {}
@@ -51,6 +52,38 @@ def find(options: Result, role: str, search_path: Sequence[str], playbooks: Sequ
         if not os.path.isfile(files[option]):
             missing[option] = f"{role}_{option}: the file {asked} was not found. Searched: {', '.join(places)}."
     return {"files": files, "missing": missing}
+
+
+def examine(options: Result, role: str, search_path: Sequence[str], playbooks: Sequence[str] = ()) -> dict[str, Any]:
+    """Find the task files like :func:`find`, and read them.
+
+    Returns:
+        Also ``rejected``: option -> cause and remedy if Ansible is sure to fail on that file, else empty. And
+        ``warnings`` about the faults that may do no harm.
+    """
+    found = find(options, role, search_path, playbooks)
+    rejected, warnings = dict.fromkeys(found["files"], ""), []
+    own = [it for it in _IN_ORDER if os.path.isabs(found["files"].get(it, ""))]
+    for option in own:
+        # Only the role rolling never runs in a play of the user.
+        reader = TaskReader([*map(str, search_path), *_beside(playbooks)], has_more_modules=role != "rolling")
+        faults = [] if found["missing"][option] else list(dict.fromkeys(reader.faults(found["files"][option])))
+        # The tasks of an earlier file may install what a later one lacks.
+        sure = [it for it in faults if it.is_reached and (option == own[0] or not it.is_lack)]
+        if sure:
+            rejected[option] = _sentences(f"{role}_{option}", sure[0])
+        elif faults:
+            warnings.append(_sentences(f"{role}_{option} may fail", faults[0]))
+    return {**found, "rejected": rejected, "warnings": warnings}
+
+
+def _sentences(subject: str, fault: Fault) -> str:
+    return f"{subject}: {fault.cause}. {fault.remedy}."
+
+
+def _beside(playbooks: Sequence[str]) -> list[str]:
+    """Return the folder in which Ansible was started, and those of the playbooks on its command line."""
+    return [os.getcwd(), *(os.path.dirname(os.path.abspath(path)) for path in playbooks if os.path.isfile(path))]
 
 
 def _is_of_the_collection(folder: str) -> bool:

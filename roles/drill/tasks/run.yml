@@ -9,6 +9,7 @@
 - name: Reset the results
   ansible.builtin.set_fact:
     drill_result: {}
+    __drill_trial: {}
     __drill_folder: {}
     __drill_job: {}
     __drill_ready: {}
@@ -41,6 +42,20 @@
     - name: Verify that the master is the expected one
       ansible.builtin.import_tasks: refuse.yml
 
+    # A real run finds this out with its stop command, before anything has moved.
+    - name: Try a harmless command on the master's host
+      ansible.builtin.command:
+        cmd: "{{ __drill_flow.trial }}"
+      delegate_to: "{{ __drill_flow.host }}"
+      become: "{{ __drill_options.become }}"
+      check_mode: false
+      changed_when: false
+      failed_when: false
+      ignore_errors: true
+      ignore_unreachable: true
+      register: __drill_trial
+      when: __drill_guard.check_mode
+
     - name: Show the plan
       redis_ha.sentinel.say:
         lines: "{{ __drill_flow.plan }}"
@@ -53,7 +68,7 @@
         - __drill_options.confirm
         - not __drill_guard.check_mode
 
-    - name: Verify that not_after has not passed
+    - name: Verify that the drill can still begin
       ansible.builtin.import_tasks: refuse.yml
 
     - name: Run the drill

@@ -21,6 +21,7 @@ __drill_seen:
   postcheck: "{{ postcheck_result }}"
   postcheck_waivers: "{{ __drill_guard.postcheck.waivers }}"
   secrets: "{{ query('redis_ha.sentinel.connection_options', 'secrets') }}"
+  trial: "{{ __drill_trial }}"
   stop: "{{ __drill_stop }}"
   start: "{{ __drill_start }}"
   watch: "{{ __drill_watch }}"

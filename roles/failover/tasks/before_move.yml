@@ -2,14 +2,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Fail if a task file does not exist
+- name: Check the task files
   redis_ha.sentinel.say:
-    failure: "{{ __failover_missing | join(' ') }} Nothing was changed."
+    warning: "{{ __failover_hooks.warnings | join(' ') }}"
+    failure: "{{ __failover_faults ~ ' Nothing was changed.' if __failover_faults else '' }}"
     error: option_invalid
-    remedy: Correct the path, or add the file to the project.
+    remedy: Correct the task file or its path.
   vars:
-    __failover_missing: "{{ [__failover_hooks.missing.after_tasks, __failover_hooks.missing.failure_tasks] | select | list }}"
-  when: __failover_missing | length > 0
+    __failover_faults: >-
+      {{ [__failover_hooks.missing.after_tasks, __failover_hooks.rejected.after_tasks,
+          __failover_hooks.missing.failure_tasks, __failover_hooks.rejected.failure_tasks] | select | join(' ') }}
+  when: __failover_faults | length > 0 or __failover_hooks.warnings | length > 0
 
 # If the module is interrupted, only the state before the move tells whether it has moved the master.
 - name: Take a topology snapshot in place of the pre-check
@@ -30,7 +33,8 @@
   ansible.builtin.include_tasks: plan.yml
   when:
     - __failover_options.confirm or __failover_options.before_tasks | length > 0
-    - not __failover_guard.check_mode
+    # A dry run goes there only to be refused as the real run would be.
+    - not __failover_guard.check_mode or __failover_before_fault | length > 0
 
 - name: Record the planned moves
   redis_ha.sentinel.record_moves:

@@ -20,6 +20,7 @@
       when:
         - __failover_options[__failover_last_hook] | length > 0
         - not __failover_hooks.missing[__failover_last_hook]
+        - not __failover_hooks.rejected[__failover_last_hook]
   rescue:
     - name: Save the error of the hook
       redis_ha.sentinel.keep:

@@ -27,14 +27,15 @@
   ansible.builtin.include_tasks: confirm.yml
   when:
     - __failover_options.confirm
+    - __failover_before_fault | length == 0
     - failover_plan.outcome == 'planned'
 
-- name: Fail if the file of failover_before_tasks does not exist
+- name: Fail if the file of failover_before_tasks cannot be loaded
   redis_ha.sentinel.say:
-    failure: "{{ __failover_hooks.missing.before_tasks }} Nothing was changed."
+    failure: "{{ __failover_before_fault }} Nothing was changed."
     error: option_invalid
   when:
-    - __failover_hooks.missing.before_tasks | length > 0
+    - __failover_before_fault | length > 0
     - failover_plan.outcome == 'planned'
 
 - name: Run failover_before_tasks

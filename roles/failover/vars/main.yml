@@ -7,6 +7,7 @@ __failover_options: "{{ __failover_guard.options }}"
 failover_failure: "{{ failover_result.failure | default({}) }}"
 
 __failover_later_hooks: "{{ [__failover_hooks.files.after_tasks, __failover_hooks.files.failure_tasks] | select | unique }}"
+__failover_before_fault: "{{ __failover_hooks.missing.before_tasks or __failover_hooks.rejected.before_tasks }}"
 __failover_runs_a_last_hook: "{{ not __failover_guard.check_mode and __failover_later_hooks | length > 0 }}"
 __failover_last_hook: "{{ 'failure_tasks' if __window_end.result.failure else 'after_tasks' }}"
 __failover_exports_plan: "{{ __failover_guard.approval.is_per_host and __window_end.plan | length > 0 }}"
@@ -51,3 +52,4 @@ __failover_run:
   role: failover
   guard: "{{ __failover_guard }}"
   task_files: "{{ __failover_hooks.files }}"
+  hook_warnings: "{{ __failover_hooks.warnings }}"

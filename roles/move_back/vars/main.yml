@@ -11,6 +11,7 @@ __move_back_seen:
   targets: "{{ __move_back_options.targets }}"
   hosts: "{{ hostvars | redis_ha.sentinel.host_addresses(__move_back_options.targets.values() | list) }}"
   state: "{{ __move_back_state if __move_back_options.state_file else '' }}"
+  state_path: "{{ __move_back_path if __move_back_options.state_file else '' }}"
   masters: "{{ __move_back_topology.masters | default({}) }}"
 # This must use the topology from before the moves. A later snapshot would show nothing to do.
 __move_back_way: "{{ __move_back_seen | redis_ha.sentinel.decide('move_back') }}"

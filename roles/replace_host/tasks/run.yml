@@ -24,11 +24,6 @@
         __replace_host_failure: {}
         __replace_host_hook: "{{ __replace_host_options | redis_ha.sentinel.task_files('replace_host', ansible_search_path) }}"
 
-    - name: Fail if the task file does not exist
-      ansible.builtin.fail:
-        msg: "{{ __replace_host_hook.missing.stop_sentinel_tasks }} Nothing was changed."
-      when: __replace_host_hook.missing.stop_sentinel_tasks | length > 0
-
     - name: Make the plan
       ansible.builtin.import_tasks: plan.yml
 
@@ -37,6 +32,16 @@
         lines: "{{ [] if replace_host_plan.error | default(none) else __replace_host_outcome.plan }}"
         failure: "{{ replace_host_plan.error | default('', true) }}"
         defer_remedy: true
+
+    - name: Fail if the task file cannot be loaded
+      ansible.builtin.fail:
+        msg: "{{ __replace_host_fault }} Nothing was changed."
+      vars:
+        # The file is included only if the old Sentinel runs.
+        __replace_host_fault: >-
+          {{ __replace_host_hook.missing.stop_sentinel_tasks
+             or (__replace_host_hook.rejected.stop_sentinel_tasks if replace_host_plan.sentinel_runs else '') }}
+      when: __replace_host_fault | length > 0
 
     - name: Get the plan approved
       ansible.builtin.include_role:

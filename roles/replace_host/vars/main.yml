@@ -14,6 +14,7 @@ __replace_host_results:
   detached: "{{ __replace_host_detached }}"
   forgotten: "{{ __replace_host_forgotten }}"
   failure: "{{ __replace_host_failure }}"
+  task_file: {notes: "{{ __replace_host_hook.warnings }}"}
 __replace_host_outcome: "{{ __replace_host_results | redis_ha.sentinel.decide('replace_host', __replace_host_options, __replace_host_guard.check_mode) }}"
 
 # The option "window" of the actions record_moves and close_window.

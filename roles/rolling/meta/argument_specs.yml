@@ -67,6 +67,7 @@ argument_specs:
       rolling_services:
         description:
           - The services that V(restart) and V(upgrade) restart, in this order.
+          - Of the default list, a service is left out on a host that neither has it nor runs such a server.
         type: list
         elements: str
         default: ["redis-server", "redis-sentinel"]

@@ -43,10 +43,16 @@
       register: __rolling_health
       failed_when: false # The plan reports what has failed for all masters together.
 
+    - name: Read the variables and the task files of each host
+      redis_ha.sentinel.guard:
+        role: rolling
+        hosts: "{{ (__rolling_asked | redis_ha.sentinel.decide('rolling_plan')).hosts }}"
+      register: __rolling_own
+
     - name: Note the name of each host
       ansible.builtin.set_fact:
         __rolling_name: "{{ item }}"
-      loop: "{{ (__rolling_asked | redis_ha.sentinel.decide('rolling_plan')).state.hosts | default([]) }}"
+      loop: "{{ __rolling_own.settings | default({}) | list }}"
       delegate_to: "{{ item | default('localhost') }}" # Ansible evaluates it also if the play skips the role.
       delegate_facts: true
       become: false
@@ -93,6 +99,8 @@
           sentinels: "{{ rolling_plan.sentinels }}"
           edits: "{{ rolling_plan.edits }}"
           blocked_before: "{{ rolling_plan.blocked_before }}"
+          skipped_services: "{{ rolling_plan.skipped_services[item] | default([]) }}"
+          notes: "{{ rolling_plan.notes }}"
       loop: "{{ rolling_plan.order }}"
       changed_when: false
       when: not __rolling_guard.check_mode

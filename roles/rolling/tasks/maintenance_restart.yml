@@ -7,4 +7,4 @@
     name: "{{ item }}"
     state: restarted
   become: true
-  loop: "{{ rolling_services | redis_ha.sentinel.name_list }}"
+  loop: "{{ rolling_services | redis_ha.sentinel.name_list | reject('in', __rolling_start.skipped_services) | list }}"

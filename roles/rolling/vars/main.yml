@@ -36,6 +36,9 @@ __rolling_asked:
   cordon: "{{ __rolling_options.cordon }}"
   resume: "{{ __rolling_options.resume }}"
   resume_with_new_hosts: "{{ __rolling_options.resume_with_new_hosts }}"
+  state_path: "{{ __rolling_path }}"
+  lacks_state_folder: "{{ __rolling_path | ansible.builtin.dirname is not ansible.builtin.directory }}"
+  settings: "{{ __rolling_own.settings | default({}) }}"
   has_state_file: "{{ __rolling_path is ansible.builtin.exists }}"
   masters: "{{ __rolling_topology.masters | default({}) }}"
   failure: "{{ '' if 'masters' in __rolling_topology else __rolling_topology.msg }}"
@@ -53,6 +56,7 @@ __rolling_batch:
   min_sentinels: "{{ __rolling_options.min_sentinels }}"
   waivers: "{{ __rolling_options.waivers }}"
   state: "{{ __rolling_state }}"
+  state_path: "{{ __rolling_path }}"
   now: "{{ __rolling_now }}"
   not_after: "{{ __rolling_of_the_run.not_after }}"
   began_s: "{{ __rolling_start.began_s }}"
@@ -80,4 +84,5 @@ __rolling_run:
   role: rolling
   plan: "{{ rolling_plan | default({}) }}"
   title: Rolling maintenance
+  notes: "{{ rolling_plan.notes | default(__rolling_start.notes | default([])) }}"
   guard: "{{ __rolling_guard | combine({'options': __rolling_of_the_run}) }}"

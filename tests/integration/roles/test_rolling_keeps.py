@@ -8,6 +8,7 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import re
 import signal
 import subprocess
 from collections.abc import Callable, Iterator
@@ -257,8 +258,7 @@ def test_templated_ansible_host_is_resolved_separately_for_each_host(workspace: 
         given = site.variables({"rolling_state_file": str(tmp_path / "state.json")})
         plan = workspace.run(PLAYBOOK, given, inventory=inventory, check=True)
     assert "__rolling" not in plan.stdout
-    lines = plan.result("Show the order of the hosts")["msg"][3:]
-    assert [(line.split(":")[0], line.split()[-1]) for line in lines] == [
+    assert re.findall(r"On (\S+), restart needs the host, [^(]*\([^)]* (\S+)\)", plan.message) == [
         (f"redis-{it}", f"redis-{it}.invalid") for it in (1, 2, 3)
     ]
 

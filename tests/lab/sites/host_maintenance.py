@@ -24,13 +24,16 @@ from lab.servers.web_server import Answer, HttpRequest, WebServer
 RESTART = Path(__file__).parent / "restart.yml"
 """A file for rolling_maintenance_tasks. Its task asks the `Restarter`, whose address is in the variable `restarter`, to restart a host."""
 
-# Replaces the module that ansible.builtin.service calls on this machine. A host has two services: the restart of redis-server restarts both.
+# Replaces the module that ansible.builtin.service calls on this machine. The restart of a host's first service restarts all its servers.
 _MANAGER = """#!/usr/bin/python
 import http.client, os
 from ansible.module_utils.basic import AnsibleModule
 
 module = AnsibleModule(argument_spec={"name": {"required": True}, "state": {"choices": ["restarted"]}})
-if module.params["name"] == "redis-server":
+services = os.environ.get("LAB_SERVICES", "redis-server " + module.params["name"]).split()
+if module.params["name"] not in services:
+    module.fail_json(msg="Could not find the requested service " + module.params["name"])
+if module.params["name"] == services[0]:
     connection = http.client.HTTPConnection(os.environ["LAB_RESTARTER"])
     connection.request("GET", "/" + os.environ["LAB_HOST"])
     answer = connection.getresponse()
@@ -38,6 +41,28 @@ if module.params["name"] == "redis-server":
         module.fail_json(msg="redis-server does not start: %d" % answer.status)
 module.exit_json(changed=True)
 """
+_SYSTEMCTL = """#!/bin/sh
+for name; do :; done
+case " $LAB_SERVICES " in
+    *" $name "*) printf 'LoadState=loaded\\nActiveState=active\\nUnitFileState=enabled\\n' ;;
+    *) printf 'LoadState=not-found\\nActiveState=inactive\\nUnitFileState=\\n' && [ "$1" = show ] ;;
+esac
+"""
+
+
+def shell_with_services(folder: Path, *services: str) -> Path:
+    """Return an `ansible_shell_executable` for a host that has these services. A stand-in for `systemctl` tells of them."""
+    programs = folder / "programs"
+    programs.mkdir(exist_ok=True)
+    shell = programs / "-".join(("sh", *services))
+    variables = f'PATH={shlex.quote(str(programs))}:"$PATH" LAB_SERVICES="{" ".join(services)}"'
+    for path, text in {
+        programs / "systemctl": _SYSTEMCTL,
+        shell: f'#!/bin/sh\n{variables} exec /bin/sh "$@"\n',
+    }.items():
+        path.write_text(text)
+        path.chmod(0o755)
+    return shell
 
 
 def fake_service_managers(folder: Path, restarter: str, hosts: Sequence[str]) -> dict[str, Path]:
@@ -74,7 +99,8 @@ def managed_inventory(folder: Path, deployment: Deployment, restarter: str) -> t
         for number, (host, python) in enumerate(pythons.items(), 1)
     )
     variables = f"ansible_become=false\nrolling_state_file={folder}/state.json\nrolling_poll_interval=0.5\n"
-    inventory = f"[redis_nodes]\n{''.join(rows)}[redis_nodes:vars]\nansible_connection=local\n[all:vars]\n{variables}"
+    login = f"ansible_connection=local\nansible_shell_executable={shell_with_services(folder, 'redis-server', 'redis-sentinel')}"
+    inventory = f"[redis_nodes]\n{''.join(rows)}[redis_nodes:vars]\n{login}\n[all:vars]\n{variables}"
     return inventory, {"ANSIBLE_LIBRARY": str(folder / "managers")}
 
 

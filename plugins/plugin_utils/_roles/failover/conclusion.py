@@ -117,9 +117,9 @@ def _failure_overrides(stage: str, results: TaskResults, result: Switchover) -> 
         "confirm": _refusal_result("confirm", "not_confirmed", "Run it again and type yes, or run it without confirm."),
         "before": _refusal_result(
             "before",
-            _missing_hook_error(results) or "vetoed",
-            "Correct the path of the missing task file, and run again."
-            if _missing_hook_error(results)
+            _unusable_hook_error(results) or "vetoed",
+            "Correct the task file or its path, and run again."
+            if _unusable_hook_error(results)
             else "Check the output of failover_before_tasks, and run again.",
         ),
         "failover": {} if result.outcome else CRASH,
@@ -140,8 +140,8 @@ def _failure_overrides(stage: str, results: TaskResults, result: Switchover) -> 
     }[stage]
 
 
-def _missing_hook_error(results: TaskResults) -> str:
-    """Return ``option_invalid`` if a hook's task file was not found; empty after any other failure."""
+def _unusable_hook_error(results: TaskResults) -> str:
+    """Return ``option_invalid`` if a hook's task file is missing or malformed; empty after any other failure."""
     return "option_invalid" if results.error.cause.error == "option_invalid" else ""
 
 

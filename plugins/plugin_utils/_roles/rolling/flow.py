@@ -33,7 +33,7 @@ from .order import (
     with_stopped_sentinels,
 )
 from .plan import failed_checks, too_late
-from .state_file import Record, finish, read_record
+from .state_file import Record, explain, finish, read_record
 
 USERS = "takeover_users"
 
@@ -70,6 +70,7 @@ class Batch:
     waivers: Names
     not_after: str
     state: object
+    state_path: str
     run: str
     began_at: str
     now: str
@@ -115,7 +116,7 @@ def step(progress: Batch) -> dict[str, Any]:
     try:
         record = read_record(progress.state)
     except RefusalError as refusal:
-        return {**found, "refusal": str(refusal)}
+        return {**found, "refusal": explain(refusal, progress.state_path)}
     groups = read_groups(progress.topology.masters, progress.hosts, record.hosts, progress.shared, record.maintenance)
     leaving = [group for group in groups if group.master_on(batch)]
     unfit = {node for it in progress.takeover for node, _user in _lacking_users(it)}
@@ -272,7 +273,7 @@ def conclude(progress: Batch) -> dict[str, Any]:
     try:
         record = with_moves(read_record(progress.state), progress)
     except RefusalError as refusal:
-        return {"state": {}, "done": [], "left": [], "stage": "look", "msg": str(refusal)}
+        return {"state": {}, "done": [], "left": [], "stage": "look", "msg": explain(refusal, progress.state_path)}
     where = stop(progress)
     batch = list(progress.batch)
     after = _with_batch_timing(record if where["stage"] else finish(record, batch), progress, where["stage"])

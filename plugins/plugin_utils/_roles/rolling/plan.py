@@ -35,9 +35,12 @@ from .order import (
     warn_of_unmatched_sentinels,
     with_stopped_sentinels,
 )
+from .readiness import HostSettings, judge_hosts, with_questions
 from .refused_writes import refused_writes
 from .state_file import (
     Record,
+    StateFileError,
+    explain,
     read_record,
     refuse_other_deployment,
     resume_or_begin,
@@ -65,10 +68,11 @@ class PlanInput:
         shared: Inventory host -> its ``ansible_host``, if that is the address of another host.
         missing: A sentence for each task file that was not found.
         sentinels: The Sentinels as the operator has named them.
+        settings: What the own variables of each host to maintain say.
         state: The text of the state file.
         failure: Why the Sentinels could not be queried; empty if they could.
         health: The pre-check of each master.
-        answers: The results of inspecting each host's redis.conf with pending_edits.sh.
+        answers: The results of inspecting each host and its redis.conf with pending_edits.sh.
     """
 
     maintenance: str
@@ -89,7 +93,10 @@ class PlanInput:
     missing: tuple[str, ...]
     sentinels: object
     state: object
+    state_path: str
     has_state_file: bool
+    lacks_state_folder: bool
+    settings: Mapping[str, HostSettings]
     masters: Mapping[str, MasterView]
     failure: str
     health: tuple[Health, ...]
@@ -105,7 +112,7 @@ def plan(results: Result) -> dict[str, Any]:
     inputs = parse(PlanInput, results)
     inventory = list(inputs.hosts)
     nothing: dict[str, Any] = {"refusal": "", "batches": [], "order": [], "serial": [1], "lines": [], "state": {}}
-    nothing["calls"] = []
+    nothing |= {"hosts": [], "calls": [], "notes": []}
     if inputs.failure:
         return {**nothing, "refusal": inputs.failure}
     try:
@@ -133,8 +140,14 @@ def plan(results: Result) -> dict[str, Any]:
             _refuse_existing_cordons(cordoned)
         _refuse_held_nodes(inputs)
         order = _remaining_batches(inputs, groups, record, cordoned, repairs)
+        # The role plans before it looks at the hosts, too. What an earlier play has seen must not keep it from looking.
+        looks = calls("look", (node for group in groups for node in group.nodes), wanted)
+        nothing |= {"hosts": wanted, "calls": with_questions(looks, inputs.settings, wanted)}
+        doubts, skipped_services = judge_hosts(inputs.settings, inputs.answers, groups, left)
     except RefusalError as refusal:
-        return {**nothing, "refusal": f"{refusal} Nothing was done."}
+        return {**nothing, "refusal": f"{explain(refusal, inputs.state_path)} Nothing was done."}
+    if inputs.lacks_state_folder:
+        doubts.append(f"A real run cannot write the state file {inputs.state_path}. Create its folder.")
     sentinels = sorted({sentinel.address for group in groups for sentinel in group.sentinels})
     record = replace(
         record,
@@ -151,14 +164,22 @@ def plan(results: Result) -> dict[str, Any]:
     warnings += [f"Warning: {obstacle}" for obstacle in shared_machine_obstacles(groups, in_turn)]
     return {
         **nothing,
-        "calls": calls("look", (node for group in groups for node in group.nodes), wanted),
+        "notes": doubts,
+        "skipped_services": skipped_services,
         "edits": edits,
         "blocked_before": list(record.blocked_before),
         "batches": order,
         "order": in_turn,
         "serial": [len(batch) for batch in order] or [1],
         "summary": " ".join([_summary(groups, in_turn), *warnings]),
-        "lines": [*description, *again, *_plan_lines(groups, order, record), *warnings, *edit_lines],
+        "lines": [
+            *description,
+            *again,
+            *_plan_lines(groups, order, record),
+            *warnings,
+            *(f"Warning: {doubt}" for doubt in doubts),
+            *edit_lines,
+        ],
         "state": record.as_result(),
         "sentinels": sentinels,
     }
@@ -284,7 +305,7 @@ def _state_file_lines(inputs: PlanInput, record: Record, is_resumed: bool) -> li
     age = "at an unknown time" if age_s is None else f"{_format_age(age_s)} ago"
     description = f"the maintenance that was begun at {record.began_at} and last worked on {age}"
     if not inputs.resume and (age_s is None or age_s > STALE_STATE_AGE_S):
-        raise RefusalError(
+        raise StateFileError(
             f"rolling_state_file belongs to {description}. To resume it, set rolling_resume=true. "
             "To maintain every host again, remove the file."
         )

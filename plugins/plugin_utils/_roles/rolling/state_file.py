@@ -34,6 +34,16 @@ _OPTIONAL_LISTS = ("in_hand", "cordoned", "blocked_before", "sentinels", "asked_
 _REMEDY = "Finish that maintenance, name another state file, or remove this one."
 
 
+class StateFileError(RefusalError):
+    """The state file stands in the way of the run."""
+
+
+def explain(refusal: RefusalError, state_path: str) -> str:
+    """Return the message of a refusal, with the path of the state file if it is about that file."""
+    is_named = isinstance(refusal, StateFileError) and state_path
+    return f"{refusal} The state file is {state_path}." if is_named else str(refusal)
+
+
 @dataclass(frozen=True)
 class Record:
     """The progress of a rolling maintenance, as stored in the state file.
@@ -132,7 +142,7 @@ def read_record(state: object) -> Record:
     if not text.strip():
         return Record()
     if text == UNREADABLE:
-        raise RefusalError(
+        raise StateFileError(
             "The state file exists and cannot be read, so the finished hosts are not known. "
             "Run as the user who owns it, or name another file."
         )
@@ -140,7 +150,7 @@ def read_record(state: object) -> Record:
     try:
         require_format(found, STATE_FORMAT)
     except FormatError as error:
-        raise RefusalError(f"The state file {error}.") from error
+        raise StateFileError(f"The state file {error}.") from error
     _require_keys(found)
     return Record(
         found["maintenance"].strip(),
@@ -179,8 +189,8 @@ def _rows(found: Mapping[str, Any], key: str, needed: set[str]) -> tuple[Mapping
     return tuple(rows)
 
 
-def _invalid_state_error(cause: str) -> RefusalError:
-    return RefusalError(
+def _invalid_state_error(cause: str) -> StateFileError:
+    return StateFileError(
         f"The state file was not written by this role, or was changed since: {cause}. "
         "Fix it, name another one, or remove it."
     )
@@ -231,7 +241,7 @@ def resume_or_begin(
         return Record(maintenance, tuple(wanted), (), masters, now)
     if not is_same:
         hint = " To resume it with the new list of hosts, set rolling_resume_with_new_hosts=true."
-        raise RefusalError(
+        raise StateFileError(
             f"rolling_state_file belongs to a maintenance of {', '.join(record.hosts)} that was begun at "
             f"{record.began_at} "
             f"with rolling_maintenance_tasks={record.maintenance} and is not done. {_REMEDY}"
@@ -251,7 +261,7 @@ def with_changed_hosts(record: Record, wanted: Sequence[str], inventory: Sequenc
     """
     if unknown := [host for host in record.in_hand if host not in inventory]:
         verb, pronoun = ("is", "it") if len(unknown) == 1 else ("are", "them")
-        raise RefusalError(
+        raise StateFileError(
             f"The last run stopped at {', '.join(unknown)}, which {verb} no longer in the inventory. "
             f"Add {pronoun} again, or remove rolling_state_file to start over."
         )
@@ -285,7 +295,7 @@ def refuse_other_deployment(record: Record, groups: Sequence[MasterGroup], hosts
     found = [node.address for group in groups for node in group.nodes]
     found += [sentinel.address for group in groups for sentinel in group.sentinels]
     if record.servers and places(record.servers).isdisjoint(places(found)):
-        raise RefusalError(
+        raise StateFileError(
             "rolling_state_file may belong to another deployment: the Sentinels list none of its servers "
             f"({abridged(sorted(record.servers))}). That maintenance was begun at {record.began_at} and is not done. "
             f"{_REMEDY}"

@@ -1,8 +1,13 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The task files of hooks are found in the operator's project, and never in the collection."""
+"""The task files of hooks are found in the operator's project, and never in the collection. They are read before they run."""
 
+import json
+import subprocess
+import sys
+
+import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.task_files import find
 
 from lab.checkout import CHECKOUT
@@ -23,3 +28,94 @@ def test_hook_files_are_searched_in_play_working_and_playbook_directories(tmp_pa
     (missing,) = filter(None, found["missing"].values())
     assert missing.startswith("failover_plan_tasks: the file plan.yml was not found. Searched: ")
     assert str(tmp_path / "here/plan.yml") in missing
+
+
+PLAYBOOK = "- hosts: all\n  tasks: []\n"
+FILES = {
+    "a playbook": (PLAYBOOK, "rejected", "is a playbook"),
+    "a list of playbooks": ("- import_playbook: other.yml", "rejected", "is a playbook"),
+    "no YAML": ("- debug: {msg: hunter2", "rejected", "is not valid YAML"),
+    "no list": ("debug: {}", "rejected", "other than a list of tasks"),
+    "a mistyped keyword": ("- {name: One, debug: {}, becom: true}", "rejected", "'One' in"),
+    "a mistyped module": ("- block: [{servce: {name: hunter2}}]", "rejected", "servce"),
+    "a loop on a block": ("- {block: [{debug: {}}], loop: [1]}", "rejected", "'loop' is not a valid attribute"),
+    "become on an include": ("- {include_tasks: good.yml, become: true}", "rejected", "'become' is not a valid"),
+    "a broken import": ("- {import_tasks: broken.yml, when: false}", "rejected", "broken.yml is a playbook"),
+    "a broken include": ("- {include_tasks: {file: broken.yml}, when: false}", "warnings", "broken.yml is a playbook"),
+    "a missing include": ("- include_tasks: later.yml", "warnings", "later.yml, which was not found"),
+    "a module of a role": ("- import_role: {name: own}\n- own_module:", "warnings", "own_module"),
+    "a templated include": ("- include_tasks: '{{ kind }}.yml'\n- import_tasks: '{{ kind }}.yml'", "", ""),
+    "a file that includes itself": ("- {include_tasks: work.yml, when: again}", "", ""),
+    "nothing": ("---\n", "", ""),
+    "an empty entry": ("-\n- debug:", "", ""),
+    "a vault": ("$ANSIBLE_VAULT;1.1;AES256\n6162\n", "", ""),
+    "other forms": (
+        """
+- action: "{{ manager }} name=redis"
+- local_action: command true
+- {shell: echo a=b, args: {chdir: /}, with_items: [1], notify: x, register: y, when: a is b}
+- {meta: flush_handlers}
+- {include_role: {name: "{{ own }}"}, loop: [1]}
+- block: [{uri: {url: x}, vars: {password: !vault "$ANSIBLE_VAULT;1.1;AES256\\n6162"}}]
+  rescue:
+  always: [{import_tasks: good.yml}]
+  module_defaults: {group/redis_ha.sentinel.all: {}}
+""",
+        "",
+        "",
+    ),
+}
+
+
+EXAMINER = """
+import json, sys
+from ansible.plugins import loader
+getattr(loader, "init_plugin_loader", list)()
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.task_files import examine
+for line in sys.stdin:
+    print(json.dumps(examine(*json.loads(line))), flush=True)
+"""
+
+
+@pytest.fixture(scope="module")
+def examine():
+    """Calls the function in another process, because Ansible's loader of collections would change this one."""
+    with subprocess.Popen(
+        [sys.executable, "-c", EXAMINER], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
+    ) as process:
+
+        def call(*arguments):
+            print(json.dumps(arguments), file=process.stdin, flush=True)
+            return json.loads(process.stdout.readline())
+
+        yield call
+
+
+@pytest.mark.parametrize("case", FILES)
+def test_task_file_is_rejected_only_if_ansible_is_sure_to_fail_on_it(case, examine, tmp_path):
+    text, kind, cause = FILES[case]
+    for name, content in {"work.yml": text, "broken.yml": PLAYBOOK, "good.yml": "- debug:"}.items():
+        (tmp_path / name).write_text(content)
+    found = examine({"maintenance_tasks": str(tmp_path / "work.yml")}, "rolling", [])
+    said = {"rejected": found["rejected"]["maintenance_tasks"], "warnings": " ".join(found["warnings"])}
+    assert {key: cause in it for key, it in said.items() if it} == ({kind: True} if kind else {}), said
+    assert "hunter2" not in str(said)
+
+
+@pytest.mark.parametrize(
+    ("role", "has_earlier_tasks", "module", "is_rejected"),
+    [
+        ("rolling", True, "some.other.module", False),
+        ("rolling", True, "ansible.builtin.servce", True),
+        ("failover", False, "of_the_plays_collections", False),
+        ("failover", False, "some.other.module", True),
+    ],
+)
+def test_unknown_module_is_only_a_warning_if_it_may_still_be_found(
+    role, has_earlier_tasks, module, is_rejected, examine, tmp_path
+):
+    (tmp_path / "before.yml").write_text("- debug:")
+    (tmp_path / "after.yml").write_text(f"- {module}:")
+    options = {"before_tasks": "before.yml" * has_earlier_tasks, "after_tasks": "after.yml"}
+    found = examine(options, role, [str(tmp_path)])
+    assert (bool(found["rejected"]["after_tasks"]), not found["warnings"]) == (is_rejected, is_rejected)

@@ -1,0 +1,139 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Reads the operator's task files as Ansible will, but runs and evaluates nothing in them.
+
+Ansible loads a file only when it includes it, and a malformed one then ends the whole run without a summary.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from ansible.errors import AnsibleError
+from ansible.parsing.dataloader import DataLoader
+from ansible.parsing.mod_args import ModuleArgsParser
+from ansible.playbook.block import Block
+from ansible.playbook.role_include import IncludeRole
+from ansible.playbook.task import Task
+from ansible.playbook.task_include import TaskInclude
+
+_SECTIONS = ("block", "rescue", "always")
+
+
+class Fault(NamedTuple):
+    """Why Ansible would reject a task file, and what to do about it.
+
+    Attributes:
+        is_lack: Whether a module or a file is missing, which earlier tasks could still provide.
+        is_reached: Whether Ansible meets the fault as it loads the file. It may skip an ``include_tasks``.
+    """
+
+    cause: str
+    remedy: str = "Correct that file"
+    is_lack: bool = False
+    is_reached: bool = True
+
+
+class TaskReader:
+    """Finds the faults of one task file, and of the files that it names without a template.
+
+    Args:
+        folders: Where Ansible may look for such a file, apart from the folders of the files that lead to it.
+        has_more_modules: Whether Ansible may know more short names of modules, as by a play's ``collections``.
+    """
+
+    def __init__(self, folders: Sequence[str], has_more_modules: bool) -> None:
+        self._folders, self._has_more_modules = folders, has_more_modules
+
+    def faults(self, *files: str) -> Iterator[Fault]:
+        """Yield the faults of the last of ``files``, which the others include."""
+        path = files[-1]
+        try:
+            # A filter does not have the passwords of the vault.
+            is_encrypted = Path(path).read_bytes().startswith(b"$ANSIBLE_VAULT")
+            tasks = None if is_encrypted else DataLoader().load_from_file(path)
+        except OSError as error:
+            yield Fault(f"{path} cannot be read ({error.strerror})", "Correct its permissions")
+        except AnsibleError:
+            # Ansible's message may quote a line with a secret.
+            yield Fault(f"{path} is not valid YAML", "Correct that file; yamllint shows the line")
+        else:
+            # Ansible imports an empty mapping, although it does not include one.
+            yield from self._in_tasks(files, tasks if len(files) == 1 else tasks or None)
+
+    def _in_tasks(self, files: Sequence[str], tasks: Any) -> Iterator[Fault]:
+        if not isinstance(tasks, (list, type(None))) or not all(
+            it is None or isinstance(it, dict) for it in tasks or ()
+        ):
+            yield Fault(f"{files[-1]} has something other than a list of tasks", "Begin each task with a dash")
+            return
+        for task in (it for it in tasks or () if it is not None):
+            try:
+                # The groups in module_defaults can be resolved only within a play.
+                yield from self._in_task(files, {key: it for key, it in task.items() if key != "module_defaults"})
+            except AnsibleError as error:
+                yield _playbook(files[-1]) if "hosts" in task else Fault(_rejection(files[-1], task, error))
+            except (AttributeError, TypeError, ValueError):
+                # Ansible's classes are not made for use outside a play, so this proves nothing about the task.
+                continue
+
+    def _in_task(self, files: Sequence[str], task: dict[str, Any]) -> Iterator[Fault]:
+        if Block.is_block(task):
+            Block.load({key: value for key, value in task.items() if key not in _SECTIONS} | {"block": []})
+            self._has_more_modules |= "collections" in task
+            yield from (fault for section in _SECTIONS for fault in self._in_tasks(files, task.get(section)))
+            return
+        full_name, arguments, _delegate = ModuleArgsParser(task).parse(skip_action_validation=True)
+        action = str(full_name).removeprefix("ansible.builtin.").removeprefix("ansible.legacy.")
+        # A role brings the modules of its library along.
+        self._has_more_modules |= action == "import_role" or (action == "import_tasks" and "collections" in task)
+        if action == "import_playbook":
+            yield _playbook(files[-1])._replace(is_reached="when" not in task)
+        elif action in ("include_role", "import_role"):
+            IncludeRole.load(task)
+        elif action in ("include_tasks", "import_tasks"):
+            TaskInclude.load(task)
+            for fault in self._in_named(files, str(arguments.get("_raw_params") or arguments.get("file"))):
+                yield fault._replace(is_reached=fault.is_reached and action == "import_tasks")
+        else:
+            yield from self._in_module_task(files[-1], task, str(full_name))
+
+    def _in_module_task(self, path: str, task: dict[str, Any], module: str) -> Iterator[Fault]:
+        try:
+            Task.load(task)
+        except AnsibleError as error:
+            is_builtin = module.startswith("ansible.builtin.")
+            is_short = "." not in module.removeprefix("ansible.legacy.")
+            remedy = "Correct that task" if is_builtin else "Correct that task, or install its collection"
+            yield Fault(
+                _rejection(path, task, error), remedy, not is_builtin, not (is_short and self._has_more_modules)
+            )
+
+    def _in_named(self, files: Sequence[str], name: str) -> Iterator[Fault]:
+        if "{" in name:
+            return
+        folders = [*map(os.path.dirname, files), *self._folders]
+        places = (os.path.join(it, below, os.path.expanduser(name)) for it in folders for below in ("", "tasks"))
+        found = {os.path.realpath(place) for place in places if os.path.isfile(place)}
+        if not found:
+            # Ansible may know of further folders.
+            yield Fault(f"{files[-1]} includes {name}, which was not found", "Correct that path", True, False)
+        elif len(found) == 1 and found.isdisjoint(map(os.path.realpath, files)):
+            yield from self.faults(*files, *found)
+
+
+def _playbook(path: str) -> Fault:
+    return Fault(f"{path} is a playbook", "Name a file that has only the list of its tasks")
+
+
+def _rejection(path: str, task: Mapping[str, Any], error: AnsibleError) -> str:
+    """Return the first sentence of Ansible's message. The rest may quote the file."""
+    said = str(error.message).strip().partition("\n")[0].partition(". ")[0].rstrip(".")
+    which = f"the task '{task['name']}'" if task.get("name") else "a task"
+    return f"Ansible rejects {which} in {path} ({said})"

@@ -1,0 +1,109 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What the plan of a rolling maintenance concludes from its look at a host."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move_back import plan_failback
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.plan import plan
+from unit.plugins.plugin_utils._roles.test_rolling import answer, asked, master
+
+DEFAULTS = ["redis-server", "redis-sentinel"]
+NODE, BOTH, SENTINEL = "redis-1", "redis-3", "redis-4"
+SITE = {"shop": master(6379, (1, 2, 3), (3, 4, 5))}
+NO_SSH = {"rc": None, "unreachable": True, "msg": "Connection refused"}
+UPGRADE, REBOOT = {"maintenance": "upgrade"}, {"maintenance": "reboot"}
+
+
+def has(*services: str, more: str = "", manager: str = "host systemd yes\n") -> dict[str, Any]:
+    return {"stdout": f"host seen yes\n{manager}" + "".join(f"host service {it}\r\n" for it in services) + more}
+
+
+def planned(host: str, own: dict[str, Any], seen: dict[str, Any], **more: Any) -> dict[str, Any]:
+    usual = {"maintenance": "restart", "services": DEFAULTS, "packages": DEFAULTS, "is_delegable": True}
+    given = {"settings": {host: usual | own}, "answers": [answer(host, **seen)], **more}
+    return plan(asked(SITE, **given))
+
+
+CASES: dict[str, tuple[str, dict[str, Any], dict[str, Any], str, str]] = {
+    "all is there": (BOTH, {}, has(*DEFAULTS), "", ""),
+    "RHEL": (BOTH, {}, has("redis", "redis-sentinel"), "refusal", "which has redis and redis-sentinel."),
+    "Valkey by init scripts": (NODE, {}, has("valkey-server", manager=""), "refusal", "no service redis-server to"),
+    "a Sentinel without its service": (BOTH, {}, has("redis-server"), "refusal", "no service redis-sentinel to"),
+    "a named service is needed": (NODE, {"services": ["redis", "x"]}, has("redis"), "refusal", "no service x to"),
+    "an unknown manager": (NODE, {}, has(manager=""), "warnings", "neither systemd nor an init script"),
+    "a hook may install it": (NODE, {"has_before_tasks": True}, has(), "warnings", "no service redis-server to"),
+    "the upgrade may install it": (NODE, UPGRADE | {"services": ["x"]}, has(), "warnings", "unless the upgrade"),
+    "the upgrade installs it": (
+        NODE,
+        UPGRADE,
+        has("redis-server", more="host no_package redis-sentinel"),
+        "warnings",
+        "upgrade will install what is not installed now: redis-sentinel.",
+    ),
+    "no packages": (BOTH, UPGRADE | {"packages": []}, has(*DEFAULTS), "warnings", "rolling_packages is empty"),
+    "a stopped service": (BOTH, {}, has(*DEFAULTS, more="host stopped redis-server"), "warnings", "will start"),
+    "no start at boot": (NODE, REBOOT, has("redis", more="host disabled redis"), "warnings", "redis may not start"),
+    "an unused service": (NODE, REBOOT, has("redis", more="host stopped redis\nhost disabled redis"), "", ""),
+    "a reboot of the controller": (NODE, REBOOT | {"connection": "local"}, has(), "warnings", "connection is local"),
+    "no SSH for a reboot": (NODE, REBOOT, NO_SSH, "refusal", "reboot needs the host"),
+    "no SSH for an upgrade": (SENTINEL, UPGRADE, NO_SSH, "refusal", "upgrade needs the host"),
+    "no SSH, and nothing to restart": (NODE, {"services": []}, NO_SSH, "warnings", "your tasks may need the host"),
+    "a hook may open SSH": (NODE, {"has_before_tasks": True}, NO_SSH, "warnings", "cannot log in"),
+    "another login": (NODE, {"is_delegable": False}, NO_SSH, "warnings", "cannot log in"),
+    "no home": (NODE, {}, NO_SSH | {"msg": "Failed to create temporary directory."}, "warnings", "cannot log in"),
+    "no sudo": (NODE, {}, {"rc": None, "msg": "Missing sudo password"}, "warnings", "(Missing sudo password)"),
+}
+
+
+@pytest.mark.parametrize("case", CASES)
+def test_plan_refuses_only_a_maintenance_that_is_sure_to_fail(case: str) -> None:
+    host, own, seen, kind, text = CASES[case]
+    found = planned(host, own, seen)
+    said = {"refusal": [found["refusal"]] if found["refusal"] else [], "warnings": found["notes"]}
+    assert {key: [text in it for it in texts] for key, texts in said.items() if texts} == (
+        {kind: [True]} if kind else {}
+    )
+
+
+@pytest.mark.parametrize(
+    ("host", "own", "seen", "skipped"),
+    [
+        (NODE, {}, has("redis-server"), ["redis-sentinel"]),
+        (SENTINEL, {}, has("redis-sentinel"), ["redis-server"]),
+        (SENTINEL, UPGRADE | {"packages": ["redis-sentinel"]}, has("redis-sentinel"), ["redis-server"]),
+        (SENTINEL, UPGRADE, has("redis-sentinel"), []),
+        (NODE, {}, has(*DEFAULTS), []),
+        (NODE, {}, has(manager=""), []),
+    ],
+)
+def test_default_service_is_skipped_only_where_it_is_missing_and_needless(
+    host: str, own: dict[str, Any], seen: dict[str, Any], skipped: list[str]
+) -> None:
+    assert planned(host, own, seen)["skipped_services"] == {host: skipped}
+
+
+def test_unreachable_host_that_is_done_does_not_keep_the_run_from_resuming() -> None:
+    state = plan(asked(SITE))["state"] | {"done": [SENTINEL]}
+    found = planned(SENTINEL, {}, NO_SSH, state=state)
+    assert (found["refusal"], found["notes"]) == ("", [])
+
+
+def test_node_that_is_stopped_during_the_plan_still_has_its_edits_kept_later() -> None:
+    (call,) = planned(NODE, {}, has())["calls"]
+    found = planned(NODE, {}, has("redis-server") | {"item": call})
+    assert NODE in found["edits"]["hosts"]
+
+
+def test_errors_about_the_state_file_show_its_path() -> None:
+    begun = plan(asked(SITE))["state"]
+    for more in ({"state": "{"}, {"state": "unreadable"}, {"maintenance": "reboot"}, {"now": "2027-01-01T00:00:00Z"}):
+        refusal = plan(asked(SITE, **{"state": begun, "state_path": "/a/state", **more}))["refusal"]
+        assert "The state file is /a/state." in refusal, more
+    for state in ("", "{"):
+        assert "The state file is /a/state." in plan_failback({"state": state, "state_path": "/a/state"})["refusal"]
+    assert "/a/state" not in plan(asked(SITE, wanted="nobody", state_path="/a/state"))["refusal"]
