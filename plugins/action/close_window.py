@@ -334,13 +334,8 @@ class ActionModule(WindowAction):
         deadlines = ("not_after", f"{self.author.role}_not_after") if self.description.get("is_late") else ()
         again = self._resume_command(verdict, deadlines)
         withheld = self.invocation.withheld if verdict.failback or again else ()
-        is_dry_run = self.guard.get("check_mode") and verdict.outcome == "planned"
         facts = [
             ("outcome", failed_outcome(verdict, self.description)),
-            (
-                "untested",
-                is_dry_run and self.options.get("rewrite_config") and "whether the nodes can write redis.conf",
-            ),
             ("note", note),
             ("note", self._relaunch_note),
             ("failback", self._failback_line(verdict)),

@@ -120,6 +120,8 @@ class NodeAnswers:
         return "OK"
 
     def _rewrite(self) -> str:
+        if self._node.rewrite_error:
+            raise exceptions.ResponseError(self._node.rewrite_error)
         self._node.rewrite()
         return "OK"
 

@@ -82,6 +82,8 @@ class Node:
     was_promoted: bool = False
     orders_of_sentinels: int = 0
     rewrites: int = 0
+    rewrite_error: str = ""
+    """Its reply to a client's CONFIG REWRITE, if that fails."""
     sync_full: int = 0
     sync_partial: int = 0
     changes: float = 0.0

@@ -111,8 +111,8 @@ def check_module_arguments(context: CheckContext) -> list[Check]:
     return [
         finding(
             WARNING,
-            f"modules are loaded with --loadmodule on {joined(nodes)}. Every switchover, failover or CONFIG REWRITE"
-            " also writes them to the configuration file, and then the node cannot start again",
+            f"modules are loaded with --loadmodule on {joined(nodes)}. If a node can write its configuration file,"
+            " every switchover, failover or CONFIG REWRITE adds them to it, and then the node cannot start again",
             "Load them only from the file. On one replica at a time, and on the master after a switchover: stop the"
             f" node, and {how_to_load_from_file(paths)}",
         ).about(*nodes)

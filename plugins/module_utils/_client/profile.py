@@ -13,7 +13,14 @@ import os
 from collections.abc import Sequence
 from typing import Any
 
-from .._model.profile import Profile, parse_clients, parse_commands, parse_search_writes, parse_users
+from .._model.profile import (
+    Profile,
+    has_only_failed_rewrites,
+    parse_clients,
+    parse_commands,
+    parse_search_writes,
+    parse_users,
+)
 from .._model.settings_table import HIDDEN, canonical_name, may_be_secret
 from .connection import Client
 
@@ -37,6 +44,7 @@ def profile_of(replies: Sequence[Any], modules: Any) -> Profile:
         modules=_modules(modules) if isinstance(modules, list) else None,
         clients=parse_clients(clients, own_id) if isinstance(clients, str) else None,
         commands=parse_commands(commands) if isinstance(commands, str) else frozenset(),
+        has_only_failed_rewrites=isinstance(commands, str) and has_only_failed_rewrites(commands),
     )
 
 

@@ -37,6 +37,9 @@ IF_LOADMODULE = (
 PAUSED_TWICE = "the run made a second move, so writes were paused twice"
 """Begins the note that gives both pauses. ``write_gap_ms`` is only the longer one."""
 
+_READ_ONLY = ("permission denied", "operation not permitted", "read-only file system", "resource busy")
+"""How the C library words these causes. A single mounted file is busy. A full disk is a fault, and is not among them."""
+
 UNWRITABLE_REMEDY = (
     "Let the server's user write to the configuration file and to its folder (in a container, mount the folder instead"
     f" of the single file), then send CONFIG REWRITE to each affected node. {IF_LOADMODULE}. If the files are"
@@ -67,6 +70,20 @@ def roles_not_saved(errors: Mapping[Address, str]) -> str:
     where = " and on ".join(f"{', '.join(nodes)} ({error})" for error, nodes in nodes_by_error.items())
     roles = "its old role" if len(errors) == 1 else "their old roles"
     return f"CONFIG REWRITE failed on {where}, so a restart may bring back {roles} and settings"
+
+
+def are_read_only(errors: Collection[str]) -> bool:
+    """Return whether there are replies to ``CONFIG REWRITE``, and all of them say that the file may not be replaced."""
+    return bool(errors) and all(error.lower().endswith(_READ_ONLY) for error in errors)
+
+
+def not_saved_warning(errors: Mapping[Address, str]) -> str:
+    """Return the warning for nodes that have refused ``CONFIG REWRITE`` in a run that succeeds all the same."""
+    return warning(
+        f"{roles_not_saved(errors)}. A replica whose file has no replicaof then starts as a second master, and writes"
+        " that reach it are lost.",
+        "If the files are read-only on purpose, rewrite_config=false turns this warning off.",
+    )
 
 
 def no_config_file(nodes: Collection[Address]) -> str:

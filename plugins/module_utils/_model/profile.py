@@ -82,6 +82,8 @@ class Profile:
         write_count: How many common write commands it has run since then. Only ``recover`` asks.
         unflagged_writes: How often it has run each command that writes, but is not known to be flagged as a write.
             Only a master is asked.
+        has_only_failed_rewrites: Whether it has run ``CONFIG REWRITE``, and never with success. Only a master is asked,
+            and it tells from Redis 7.0 on.
     """
 
     settings: Mapping[str, str] | None = field(default=None, repr=False)
@@ -92,6 +94,7 @@ class Profile:
     write_count: int = 0
     roles: Mapping[str, User] = field(default_factory=dict, repr=False)
     unflagged_writes: Mapping[str, int] = field(default_factory=dict)
+    has_only_failed_rewrites: bool = False
 
     @property
     def has_flagged_search_writes(self) -> bool:
@@ -147,6 +150,11 @@ def parse_commands(text: str) -> frozenset[str]:
     A command that was only ever rejected is listed there with zero calls, and is left out.
     """
     return frozenset(name.lower() for name in re.findall(r"^cmdstat_([^:\s]+):calls=[1-9]", text, re.M))
+
+
+def has_only_failed_rewrites(text: str) -> bool:
+    """Return whether ``INFO commandstats`` shows calls of ``CONFIG REWRITE``, and as many failures."""
+    return bool(re.search(r"^cmdstat_config\|rewrite:calls=([1-9]\d*),.*failed_calls=\1\b", text, re.M))
 
 
 def parse_search_writes(text: str) -> dict[str, int]:

@@ -15,7 +15,7 @@ from enum import IntEnum
 from typing import Any
 
 from .._model.address import Address
-from .._model.notes import roles_not_saved
+from .._model.notes import are_read_only, not_saved_warning, roles_not_saved
 from .._model.snapshot import Snapshot
 from .._model.strategy import PromotedBy, Strategy
 from .._plan.clients import ClientGroup
@@ -316,6 +316,19 @@ class Record:
     def may_not_be_saved(self, address: Address) -> None:
         """Record a failed CONFIG REWRITE that does not fail the run, because the file may be right already."""
         self.maybe_unsaved.add(address)
+
+    @property
+    def has_only_read_only_files(self) -> bool:
+        """Return whether every node with a file that was asked to rewrite it has refused, because it may not."""
+        return not self.has_rewritten and are_read_only(self.unwritable.values())
+
+    def accept_read_only_files(self) -> None:
+        """Turn the refused rewrites into one warning. Such a deployment is built that way, and nothing is left to do."""
+        self.note(not_saved_warning(self.unwritable))
+        for address in self.unwritable:
+            self._done("save", address)
+            self.may_not_be_saved(address)
+        self.unwritable.clear()
 
     @property
     def can_rewrite_no_file(self) -> bool:

@@ -108,6 +108,8 @@ def _outcome(run: Run) -> dict[str, Any]:
         return result_of_error(
             run, failure("new_master_restarted_and_copied", record.lossless_reason, master=record.new_master)
         )
+    if record.has_only_read_only_files:
+        record.accept_read_only_files()
     misplaced = _why_misplaced(run)
     if misplaced or record.left:
         left = "; left to do: " + "; ".join(record.left_summary) if record.left else ""

@@ -36,11 +36,12 @@ from .._model.errors import RefusedError, failure
 from .._model.finding import Check, critical, refusal, refuse
 from .._model.notes import warning
 from .._model.request import Request
-from .._model.snapshot import Snapshot
+from .._model.snapshot import NodeView, Snapshot
 from .._model.strategy import Strategy
 from .._state.deployment_state import Situation, deployment_state
 from .._state.hosts import NAME_THE_HOST
 from .._state.node_state import is_loading
+from .._state.saving import lacks_config_file
 from .candidate import choose_move
 from .plan import Action, Plan, Repair
 from .strategies import is_down, plan_move
@@ -109,9 +110,15 @@ def _decide(snapshot: Snapshot, request: Request, unsubscribed: Collection[Addre
     _require(unmet(snapshot, *hard))
     plan = plan_move(choose_move(snapshot, request, old_master, unsubscribed), repairs)
     crash = crash_after_demotion(snapshot)
-    return replace(
-        plan, notes=(*notes, *([warning(crash)] if crash else []), *_risks(snapshot, request, plan), *plan.notes)
-    )
+    risks = (*([warning(crash)] if crash else []), *_risks(snapshot, request, plan))
+    return replace(plan, notes=(*notes, *risks, *_failed_rewrites(snapshot.node(old_master), request), *plan.notes))
+
+
+def _failed_rewrites(master: NodeView | None, request: Request) -> list[str]:
+    if not (request.rewrite_config and master and master.profile and master.profile.has_only_failed_rewrites):
+        return []
+    # The check config_file tells of a node without a file.
+    return [] if lacks_config_file(master) else [f"so far, every CONFIG REWRITE on {master.address} has failed"]
 
 
 def _risks(snapshot: Snapshot, request: Request, plan: Plan) -> list[str]:

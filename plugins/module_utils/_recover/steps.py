@@ -23,7 +23,7 @@ from .._client.promotion_order import PromotionOrder, prepare_promotion
 from .._model.address import CLOSED_PORT, Address
 from .._model.errors import FailoverError, ReplyError, ServerError, failure
 from .._model.hold import is_held, is_held_as_diverged
-from .._model.notes import UNWRITABLE_REMEDY, warning
+from .._model.notes import UNWRITABLE_REMEDY, are_read_only, not_saved_warning, warning
 from .._model.snapshot import NodeView, Snapshot
 from .._model.wording import joined
 from .._state.lost_master import had_append_only_file
@@ -110,6 +110,8 @@ class Recovery:
         self._run_ids_allowed_to_sync: set[str] = set()
         self._undo: dict[Address, list[RedisCommand]] = {}
         self._roles_to_restore: dict[Address, NodeView] = {}
+        self._unwritable: dict[Address, str] = {}
+        self._has_rewritten = False
 
     @property
     def _snapshot(self) -> Snapshot:
@@ -148,6 +150,7 @@ class Recovery:
         self._repoint_and_wait()
         if self._add_returned_masters():
             self._repoint_and_wait()
+        self._report_unwritable_files()
 
     def _repoint_before_reset(self) -> None:
         """Point the replicas that are safe to overwrite at the new master, ahead of a ``SENTINEL RESET``.
@@ -557,8 +560,19 @@ class Recovery:
                     " it"
                 )
             elif isinstance(error, ReplyError):
-                self.unfinished[address] = f"{address} could not save its role ({error.message}). {UNWRITABLE_REMEDY}"
+                self._unwritable[address] = error.message
+            elif saving:
+                self._unwritable.pop(address, None)
+                self._has_rewritten = True
         return answers
+
+    def _report_unwritable_files(self) -> None:
+        """Warn if the deployment is built with read-only files. Any other refused rewrite is unfinished work."""
+        if not self._has_rewritten and are_read_only(self._unwritable.values()):
+            self.job.note(not_saved_warning(self._unwritable))
+            return
+        for address, error in self._unwritable.items():
+            self.unfinished.setdefault(address, f"{address} could not save its role ({error}). {UNWRITABLE_REMEDY}")
 
     def _send(self, pipelines: Mapping[Address, list[RedisCommand]]) -> dict[Address, list[Any]]:
         """Send commands to nodes in parallel, and return the replies. The commands must be idempotent.

@@ -30,6 +30,13 @@ is_reachable() {
         { [ "$(id -u)" = 0 ] || [ "$(id -u)" = "$(stat -L -c %u "$file")" ]; } && [ -z "$(lines 'sentinel[[:space:]]+monitor' "$file")" ]
 }
 
+# Whether the node may not replace its file: its user cannot write to the folder, or it sees a read-only or single mount.
+is_read_only() {
+    user=$(awk '/^Uid:/ { print $3 }' "/proc/$pid/status" 2>/dev/null) seen=/proc/$pid/root${file%/*}/
+    { [ "${user:-0}" != 0 ] && [ -z "$(find "${file%/*}/" -prune \( -user "$user" -perm -200 -o -perm -020 -o -perm -002 \))" ]; } ||
+        { [ -d "$seen" ] && [ ! -w "$seen" ]; } || grep -qsF " $file " "/proc/$pid/mountinfo"
+}
+
 # The settings on standard input in one spelling, without those that a move or a cordon changes.
 settings() {
     tr -d "\r\"'" | grep -aviE "^[[:space:]]*(#|$|($ROLE) |$PRIORITY 100$|($PRIORITY|$FENCE) [0-9]{10})" | awk '{
@@ -57,6 +64,7 @@ overridden() {
 look() {
     is_reachable || { echo "unreachable $file" && return; }
     if [ -e "$copy" ] || [ -e "$earlier" ]; then echo "copied $file"; fi
+    if is_read_only; then echo "read_only $file"; fi
     if is_copy_current; then kept=$copy; else kept=$file; fi
     echo "kept $({ settings <"$kept" && included "$kept"; } | cksum | cut -d' ' -f1) $file"
     for name in $(overridden "$kept"); do echo "overridden $name $file"; done
@@ -97,7 +105,8 @@ put_back() {
     rm -f "$new"
     if [ -e "$copy" ]; then
         if is_rewritten; then restore; else cp -aL "$file" "$new"; fi
-        [ -z "$master" ] || set_lines "$ROLE" "replicaof $master"
+        # A node could never change a role in a read-only file again, and in the end no file would name a master.
+        if [ -n "$master" ] && { is_rewritten || ! is_read_only; }; then set_lines "$ROLE" "replicaof $master"; fi
         if ! cmp -s "$new" "$file"; then sync "$new"; mv -f "$new" "$file"; echo "written $file"; fi
         rm -f "$copy" "$new"
     fi

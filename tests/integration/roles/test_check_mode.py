@@ -33,7 +33,4 @@ def test_check_mode_keyword_on_play_role_block_or_import_prevents_switchover(wor
         assert deployment.master() is old
     shown = [result["msg"] for result in run.results("Show what came of it")]
     assert shown == ["play planned", "role planned", "block planned", "import_role planned{}"]
-    assert run.results("Write the report and the history")[-1]["msg"] == [
-        "Nothing was stopped.",
-        "untested  whether the nodes can write redis.conf",
-    ]
+    assert run.results("Write the report and the history")[-1]["msg"] == ["Nothing was stopped."]

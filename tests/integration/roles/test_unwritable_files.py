@@ -9,10 +9,12 @@ import re
 
 import pytest
 
+from bench.light_writers import LightWriters
 from lab import Deployment
-from lab.faults.unwritable_config import unwritable_files
+from lab.faults.unwritable_config import LAYOUTS, read_only_files, unwritable_files
 from lab.runners.modules import run_module
 from lab.runners.playbooks import Workspace
+from lab.sites.host_maintenance import DowntimeTracker, Restarter, managed_inventory, shorten_sentinel_info_period
 
 
 @pytest.mark.exhaustive
@@ -57,3 +59,31 @@ def test_printed_failback_keeps_config_rewrite_when_some_configs_are_writable(de
         result = run_module("failover", sentinels=deployment.sentinel_addresses, master_name="mymaster")
     assert result["outcome"] == "incomplete"
     assert "rewrite_config" not in result["way_back"]
+
+
+def test_rolling_maintenance_on_read_only_files_loses_no_write_and_leaves_them_as_they_were(workspace, tmp_path):
+    with (
+        Deployment(host=("127.0.0.1", "127.0.0.2", "127.0.0.3"), down_after_ms=20_000) as three,
+        read_only_files(three, LAYOUTS[0]),
+        DowntimeTracker(three) as away,
+        Restarter(three, away) as restarter,
+        LightWriters(three.sentinel_addresses, three.master_names, pause_ms=20.0) as writers,
+    ):
+        shorten_sentinel_info_period(three.sentinels)
+        old, files = three.master(), {node: node.config_path.read_text() for node in three.nodes()}
+        inventory, environment = managed_inventory(tmp_path, three, restarter.url)
+        given = {"sentinels": three.sentinel_addresses, "rolling_maintenance_tasks": "restart"}
+        run = workspace.run(
+            "redis_ha.sentinel.rolling_maintenance",
+            given,
+            project=tmp_path,
+            inventory=inventory,
+            environment=environment,
+        )
+        assert run.succeeded, run.stdout
+        assert restarter.started_with[old] is None, "it came back as a second master"
+        assert [node.command("ROLE")[0] for node in three.nodes()].count("master") == 1
+        assert {node: node.config_path.read_text() for node in three.nodes()} == files
+        written = writers.end()["mymaster"]
+        with three.master().client() as client:
+            assert (written.lost(client), bool(written.acknowledged)) == (0, True)

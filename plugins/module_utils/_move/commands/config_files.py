@@ -14,8 +14,9 @@ from ..._checks.config_files import nodes_without_file
 from ..._client.config_file import has_no_file, rewrite_config
 from ..._client.connection import Client, raise_first_error
 from ..._model.address import Address
-from ..._model.errors import LinkError
-from ..._model.notes import ROLE_SAVED, no_config_file, roles_not_saved, warning
+from ..._model.errors import LinkError, ServerError
+from ..._model.notes import ROLE_SAVED, no_config_file, not_saved_warning, warning
+from ..._model.profile import has_only_failed_rewrites
 from ..._state.commands import may
 from ..context import Run
 
@@ -74,7 +75,7 @@ def save_other_roles(run: Run, addresses: Iterable[Address]) -> None:
 
 
 def try_to_save_roles(run: Run, addresses: Iterable[Address]) -> None:
-    """Send ``CONFIG REWRITE`` to these nodes as a precaution, in a run that has changed no role.
+    """Send ``CONFIG REWRITE`` to these nodes as a precaution, in a run that has changed no role itself.
 
     The files may be right already, so a failure is only a warning.
     """
@@ -95,8 +96,15 @@ def try_to_save_roles(run: Run, addresses: Iterable[Address]) -> None:
             errors[address] = error.message
             run.record.may_not_be_saved(address)
     if errors:
-        advice = "If the configuration files are read-only on purpose, use rewrite_config=false."
-        run.note(warning(f"{roles_not_saved(errors)}.", advice))
+        run.note(not_saved_warning(errors))
+
+
+def has_never_saved(run: Run, address: Address) -> bool:
+    """Return whether a node's statistics show that every ``CONFIG REWRITE`` has failed."""
+    try:
+        return has_only_failed_rewrites(run.pool.node(address).query("INFO", "commandstats"))
+    except ServerError:
+        return False
 
 
 def _not_confirmed(error: LinkError) -> str:

@@ -20,7 +20,7 @@ from ..._model.steps import SETTLE
 from ..._model.strategy import PromotedBy, Strategy
 from ..._plan.plan import Action, Plan
 from ..._state.commands import is_reachable
-from ..commands.config_files import NOT_REWRITTEN, save_other_roles
+from ..commands.config_files import NOT_REWRITTEN, has_never_saved, save_other_roles, try_to_save_roles
 from ..commands.disconnect_clients import disconnect_stranded_if_due, wait_until_clients_left, watch_old_master
 from ..commands.replica_priority import PriorityOverrides
 from ..commands.replicaof import repoint_if_safe
@@ -155,12 +155,18 @@ def _verify_sentinels(
 
 
 def _save_roles(run: Run, plan: Plan, master: Address, waiting: _Settling) -> None:
-    """Send ``CONFIG REWRITE`` to nodes whose role was changed by an interrupted run or by somebody else's failover."""
+    """Send ``CONFIG REWRITE`` to nodes whose role was changed by an interrupted run or by somebody else's failover.
+
+    If the files so far were all read-only, the other nodes show whether the whole deployment is built that way.
+    """
+    following = [*(waiting.masters & {master}), *(it for it in waiting.wanted if waiting.states.get(it) == "")]
     if not run.request.rewrite_config:
         run.note(NOT_REWRITTEN)
-    elif plan.action == Action.JOIN or run.record.demoted_first:
-        following = [it for it in waiting.wanted if waiting.states.get(it) == ""]
-        save_other_roles(run, [*(waiting.masters & {master}), *following])
+    elif plan.action == Action.JOIN or run.record.demoted_first or run.record.has_only_read_only_files:
+        save_other_roles(run, following)
+    elif plan.strategy != Strategy.FENCED and has_never_saved(run, master):
+        # Sentinel has sent the rewrites, and ignores their errors.
+        try_to_save_roles(run, following)
 
 
 def _wait_for_servers_and_clients(

@@ -116,8 +116,12 @@ def survey(answers: Sequence[Answer], hosts: Sequence[str]) -> tuple[dict[str, A
 
 
 def _findings(answer: Answer) -> Iterator[str]:
-    if kept := [file for _checksum, file in answer.pairs("kept")]:
-        yield f"keeps any pending edits of {', '.join(kept)}"
+    read_only = answer.files("read_only")
+    kept = [file for _checksum, file in answer.pairs("kept")]
+    if writable := [file for file in kept if file not in read_only]:
+        yield f"keeps any pending edits of {', '.join(writable)}"
+    if read_only:
+        yield f"the server may not replace {', '.join(read_only)}, so it restarts with the role that is written there"
     for file in kept:
         if names := [name for name, where in answer.pairs("overridden") if where == file]:
             yield (

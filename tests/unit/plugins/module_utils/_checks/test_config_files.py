@@ -34,8 +34,8 @@ CASES = [
         before(nodes=nodes(master_node(info=FILE, module_paths=OF_THE_IMAGE))),
         "warning",
         (
-            "modules are loaded with --loadmodule on 10.0.0.1:6379. Every switchover, failover or CONFIG REWRITE also"
-            " writes them to the configuration file, and then the node cannot start again",
+            "modules are loaded with --loadmodule on 10.0.0.1:6379. If a node can write its configuration file,"
+            " every switchover, failover or CONFIG REWRITE adds them to it, and then the node cannot start again",
         ),
     ),
     Case(

@@ -89,6 +89,32 @@ def test_no_op_run_notes_config_rewrite_error_without_failing(error: str, note: 
     assert any(it.startswith(note) for it in result["notes"])
 
 
+DENIED, FULL = "ERR Rewriting config file: Permission denied", "ERR Rewriting config file: No space left on device"
+
+
+@pytest.mark.parametrize(
+    ("errors", "outcome"),
+    [
+        ((DENIED, DENIED, DENIED), "switched"),
+        (
+            (DENIED, "ERR Rewriting config file: Resource busy", "ERR Rewriting config file: Read-only file system"),
+            "switched",
+        ),
+        ((DENIED, DENIED, "ERR The server is running without a config file"), "switched"),
+        ((DENIED, DENIED, ""), "incomplete"),
+        ((DENIED, DENIED, FULL), "incomplete"),
+        ((FULL, FULL, FULL), "incomplete"),
+    ],
+)
+def test_refused_rewrites_are_a_warning_only_if_all_files_are_read_only(errors, outcome) -> None:
+    world = World(1)
+    for node, error in zip(world.nodes.values(), errors, strict=True):
+        node.rewrite_error = error
+    result = run(world, target=R)
+    assert (result["outcome"], result["lossless"], masters(world)) == (outcome, True, [R])
+    assert sum(it.startswith("warning: CONFIG REWRITE failed") for it in result["notes"]) == (outcome == "switched")
+
+
 def test_no_op_run_calls_config_rewrite_unconfirmed_after_lost_reply() -> None:
     world = World(1)
     run(world, target=R)

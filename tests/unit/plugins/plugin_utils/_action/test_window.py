@@ -361,12 +361,3 @@ def test_awx_failback_advice_names_workflow_whose_survey_has_needed_options(answ
     monkeypatch.setattr(context, "CLIARGS", UserDict(args=("failover.yml",), extra_vars=("@extravars",)))
     ended = act(CloseWindow, "failover", {"result": moved()}, variables={"awx_job_id": 7})
     assert f"failback  In AWX, launch Sentinel {launch} master_name=shop target={A} expected_master={B}" in ended["msg"]
-
-
-@pytest.mark.parametrize(
-    ("outcome", "rewrites", "count"), [("planned", True, 1), ("planned", False, 0), ("unchanged", True, 0)]
-)
-def test_dry_run_calls_redis_conf_untested_only_if_a_run_would_rewrite_it(outcome, rewrites, count):
-    guard = {"began_s": 1, "check_mode": True, "options": {"rewrite_config": rewrites, "set_stats": False}}
-    ended = act(CloseWindow, said={"guard": guard, "results": [{"masters": [moved(outcome=outcome)]}]})
-    assert sum(line.startswith("untested  whether the nodes can write redis.conf") for line in ended["msg"]) == count

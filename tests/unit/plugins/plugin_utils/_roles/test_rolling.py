@@ -1140,6 +1140,13 @@ def answer(host: str, stdout: str = "", **more: Any) -> dict[str, Any]:
     return {"item": {"host": host}, "rc": 0, "stdout": stdout, **more}
 
 
+def test_plan_names_files_that_the_server_may_not_replace() -> None:
+    found = plan(asked(with_files(), answers=[answer("redis-1", "read_only /a\nkept 1 /a\n")]))
+    assert [line for line in found["lines"] if "/a" in line] == [
+        "redis-1: the server may not replace /a, so it restarts with the role that is written there"
+    ]
+
+
 def test_plan_checks_selected_hosts_and_reports_where_pending_config_edits_are_kept() -> None:
     look = {"action": "look", "arguments": "look '/etc/my redis.conf' 7 ''"}
     assert plan(asked(with_files(), wanted="redis-2"))["calls"] == [{"host": "redis-2", **look}]
