@@ -58,7 +58,7 @@ options:
   targets:
     description:
       - Maps a master's name to the replica to promote, as C(host:port). For other masters the replica is chosen
-        automatically.
+        automatically. A target on a host to drain is refused, even if it is already the master.
     type: dict
     default: {}
   max_parallel:

@@ -46,7 +46,7 @@ options:
   target:
     description:
       - The replica to promote, as C(host:port) or as an inventory host. You can leave out the port if the host has only
-        one node. If it is already the master, nothing is done.
+        one node. If it is already the master, nothing is done. A target on a host in O(avoid) is always refused.
       - By default the module chooses the best eligible replica, as described in the notes.
     type: str
   avoid:

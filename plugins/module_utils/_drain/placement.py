@@ -77,7 +77,6 @@ class Row:
         refused: Why the move is refused.
         server_versions: Product and version of each node, if the master is to be moved.
         unsaved: The nodes whose role changed without a ``CONFIG REWRITE``. Set only if the master needs no other work.
-        is_pinned: Whether the master stays on a drained host because the ``targets`` option names its current address.
     """
 
     name: str
@@ -86,7 +85,6 @@ class Row:
     refused: RefusedError | None = None
     server_versions: Mapping[str, str] = field(default_factory=dict)
     unsaved: tuple[Address, ...] = ()
-    is_pinned: bool = False
 
     @property
     def action(self) -> str:
@@ -203,9 +201,8 @@ def _plan_master(snapshot: Snapshot, request: Request) -> Row:
         note = f"no server of {request.master_name} is on a host to drain"
         if master is not None:
             return Row(request.master_name, request, Plan(Action.NOTHING, master, notes=(note,)))
-    is_pinned = master is not None and snapshot.same(request.target, master) and snapshot.on_host(master, request.avoid)
     try:
-        return Row(request.master_name, request, decide(snapshot, request), is_pinned=is_pinned)
+        return Row(request.master_name, request, decide(snapshot, request))
     except RefusedError as refused:
         row = Row(request.master_name, request, refused=refused)
         if request.target is not None or master is None:

@@ -86,7 +86,6 @@ def drain_result(
     counts = Counter(str(master["outcome"]) for master in masters)
     gaps = [master["write_gap_ms"] for master in masters if master["write_gap_ms"] is not None]
     failed = [master for master in masters if master["outcome"] in FAILED]
-    pinned = sum(row.is_pinned and master["outcome"] == Outcome.UNCHANGED for row, master in zip(plan.rows, masters))
     repairs = sum(check_mode and row.is_to_do and row.action == Action.NOTHING for row in plan.rows)
     result = {
         "changed": any(master["changed"] for master in masters),
@@ -96,7 +95,7 @@ def drain_result(
         "hosts": plan.hosts_as_result(),
         "unknown_hosts": list(plan.unknown_hosts),
         "longest_write_gap_ms": max(gaps, default=None),
-        "msg": headline(counts, request.hosts, pinned, repairs),
+        "msg": headline(counts, request.hosts, repairs),
         "error": None,
         "remedy": None,
         "diff": {
@@ -111,10 +110,9 @@ def _after(master: Mapping[str, Any]) -> Any:
     return master["planned_master"] if master["outcome"] == Outcome.PLANNED else master["new_master"]
 
 
-def headline(counts: Mapping[str, int], hosts: Sequence[str], pinned: int, repairs: int = 0) -> str:
+def headline(counts: Mapping[str, int], hosts: Sequence[str], repairs: int = 0) -> str:
     """Summarize the outcomes of a drain in one sentence.
 
-    ``pinned`` is the number of unchanged masters that stay on the drained hosts because ``targets`` says so.
     ``repairs`` is the number of planned masters that need only a repair, and no switchover.
     """
     words: dict[str, str] = {
@@ -123,10 +121,9 @@ def headline(counts: Mapping[str, int], hosts: Sequence[str], pinned: int, repai
         Outcome.UNCHANGED: "already elsewhere",
         NOT_BEGUN: "not begun",
     }
-    rest = Counter(counts) - Counter({str(Outcome.UNCHANGED): pinned, str(Outcome.PLANNED): repairs})
+    rest = Counter(counts) - Counter({str(Outcome.PLANNED): repairs})
     parts = [f"{rest[outcome]} {words.get(outcome, outcome)}" for outcome in DRAIN_OUTCOMES if rest[outcome]]
     parts += [f"{repairs} to be repaired without a switchover"] if repairs else []
-    parts += [f"{pinned} kept on these hosts by the option targets"] if pinned else []
     return f"Masters on {', '.join(hosts)}: {', '.join(parts) or 'none'}."
 
 

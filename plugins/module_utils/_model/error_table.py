@@ -300,7 +300,10 @@ SECTIONS = (
                 "The master is not `expected_master`, or a drain's approved plan has changed.", "Find out who moved it."
             ),
             "target_unknown": Row("`target` is not a replica of this master.", "Name one as Sentinel shows it."),
-            "target_avoided": Row("`target` is on a host to avoid.", "Name another."),
+            "target_avoided": Row(
+                "`target` is on a host to avoid or drain, even if it is already the master.",
+                "Name another, or none.",
+            ),
             "hosts_unknown": Row("None of the hosts that you named runs a server of this deployment.", _NAME_THE_HOST),
             "avoid_unknown": Row("None of the hosts in `avoid` runs a server of this deployment.", _NAME_THE_HOST),
             "targets_unknown": Row(

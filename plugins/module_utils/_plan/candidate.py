@@ -360,6 +360,13 @@ def _why_no_replica_is_eligible(
     ]
 
 
+def require_target_not_avoided(snapshot: Snapshot, request: Request, target: Address) -> None:
+    """Raise ``RefusedError`` if the node that ``target`` names is on a host to avoid, whatever its role is."""
+    if snapshot.on_host(target, request.avoid):
+        remedy = "Name a target on another host, or set no target."
+        raise refuse([refusal("target_avoided", f"the target {target} is on a host to avoid", remedy)])
+
+
 def _named(snapshot: Snapshot, request: Request, target: Address, eligibility: list[Eligibility]) -> Eligibility:
     """Look up the replica named by the ``target`` option. Raise ``RefusedError`` if it is unknown or not eligible."""
     named = next((it for it in eligibility if snapshot.same(it.address, target)), None)
@@ -374,16 +381,7 @@ def _named(snapshot: Snapshot, request: Request, target: Address, eligibility: l
                 )
             ]
         )
-    if request.avoid and snapshot.on_host(named.address, request.avoid):
-        raise refuse(
-            [
-                refusal(
-                    "target_avoided",
-                    f"the target {named.address} is on a host to avoid",
-                    "Name a target on another host.",
-                )
-            ]
-        )
+    require_target_not_avoided(snapshot, request, named.address)
     if named.hidden:
         raise refuse([hidden_check([named], "is listed by no reachable Sentinel, so this run cannot choose it")])
     if not named.eligible:

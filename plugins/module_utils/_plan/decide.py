@@ -42,7 +42,7 @@ from .._state.deployment_state import Situation, deployment_state
 from .._state.hosts import NAME_THE_HOST
 from .._state.node_state import is_loading
 from .._state.saving import lacks_config_file
-from .candidate import choose_move
+from .candidate import choose_move, require_target_not_avoided
 from .plan import Action, Plan, Repair
 from .strategies import is_down, plan_move
 from .unfinished import find_repairs, is_fence, plan_to_finish_announcing, plan_to_finish_move, plan_to_join
@@ -182,13 +182,13 @@ def _plan_to_stay(
     """Return a plan that leaves the master in place if no switchover is needed, or ``None`` if one is.
 
     Raises:
-        RefusedError: The master is not the one that the caller expects, or no server is on a host to avoid.
+        RefusedError: The master is not the one that the caller expects, no server is on a host to avoid, or the target
+            is the master and is on one.
     """
     if request.target is not None and snapshot.same(request.target, old_master):
-        note = f"{old_master} is already the master"
-        if snapshot.on_host(old_master, request.avoid):
-            note = warning(f"{note} and is the target, so it stays on a host to avoid")
-        return Plan(Action.NOTHING, old_master, repairs=repairs, notes=(*notes, note))
+        # After a green run, the caller takes the hosts to avoid down.
+        require_target_not_avoided(snapshot, request, old_master)
+        return Plan(Action.NOTHING, old_master, repairs=repairs, notes=(*notes, f"{old_master} is already the master"))
     if request.expected_master is not None and not snapshot.same(request.expected_master, old_master):
         raise refuse([expected_mismatch(f"the master is {old_master}", request.expected_master)])
     _require_known_hosts(snapshot, request)

@@ -167,6 +167,8 @@ class Workspace:
             "ANSIBLE_REMOTE_TMP": str(self.home / "tmp"),
             "ANSIBLE_NOCOLOR": "1",
             "LC_ALL": "C.UTF-8",
+            # The roles look up inventory names. With this, glibc reads the hosts file and asks no name server.
+            "RES_OPTIONS": "attempts:0",
             "TMPDIR": str(self.temporary),
             **(more or {}),
         }

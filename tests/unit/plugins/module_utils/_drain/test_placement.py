@@ -367,12 +367,12 @@ def test_planned_switchover_that_never_started_fails_task() -> None:
 
 
 @pytest.mark.parametrize("check_mode", [False, True])
-def test_master_named_as_own_target_is_reported_as_kept_on_drained_host(check_mode: bool) -> None:
+def test_master_named_as_own_target_is_refused_only_on_a_drained_host(check_mode: bool) -> None:
     targets = {"m-0": Address(H1, 7000), "m-1": Address(H2, 7001)}
     plan = planned([deployment("m-0", H1, H2), deployment("m-1", H2, H1)], H1, targets=targets)
     result = drain_result(plan, request(H1), {}, check_mode)
-    assert result["msg"] == f"Masters on {H1}: 1 already elsewhere, 1 kept on these hosts by the option targets."
-    assert (result.get("failed"), result["counts"]) == (None, {"unchanged": 2})
+    assert where(plan) == {"m-0": "target_avoided", "m-1": None}
+    assert (result["error"], result["counts"]) == ("masters_left", {"refused": 1, "unchanged": 1})
 
 
 def test_drain_of_host_without_masters_reports_no_change() -> None:

@@ -118,6 +118,7 @@ REFUSALS: dict[str, tuple[str, Callable[[], Snapshot], dict[str, Any]]] = {
     "another master than expected": ("expected_master_mismatch", snapshot, {"expected_master": R}),
     "unknown target": ("target_unknown", snapshot, {"target": ELSEWHERE}),
     "target on a host to avoid": ("target_avoided", snapshot, {"target": R, "avoid": (OM.host, R.host)}),
+    "target is the master, on a host to avoid": ("target_avoided", snapshot, {"target": OM, "avoid": (OM.host,)}),
     "all on hosts to leave": ("avoid_leaves_nobody", snapshot, {"avoid": (OM.host, R.host, S.host)}),
     "target down": ("target_down", lambda: entries(flags=frozenset({"slave", "s_down"})), {"target": R}),
     "target silent": ("target_down", lambda: entries(last_ok_ping_ms=5001), {"target": R}),
@@ -462,8 +463,7 @@ def test_avoid_needs_only_one_known_address() -> None:
     assert plan(avoid=("192.0.2.7", S.host)).action == "nothing"
 
 
-def test_a_target_that_keeps_the_master_on_a_host_to_avoid_is_warned_of() -> None:
-    assert plan(target=OM, avoid=(OM.host,)).notes[-1].startswith("warning: ")
+def test_target_that_is_the_master_stays_if_another_host_is_avoided() -> None:
     assert plan(target=OM, avoid=(R.host,)).notes[-1] == f"{OM} is already the master"
 
 

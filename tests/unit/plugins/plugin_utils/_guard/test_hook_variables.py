@@ -31,6 +31,7 @@ CASES = {
     "an exception in a role": (ROLE, [TaggedInt(5)] * 3, [10, 0], [10, 0, 10]),
     "an unchanged exception": (PLAIN + to("b") + to("c"), [5, 5, 5], [10, 0, 5], [10, 0, 5]),
     "a default, then each host": (PLAIN + LOOP, [False, True, False], [True, False, False], [True, False, False]),
+    "each host without a default": (LOOP, [5, 5, 5], [10, 0, 5], [10, 0, 5]),
     "each host in a role": (ROLE + to("localhost"), [3, 3, 3], [1, 2, 3], [1, 2, 3]),
     "a copy for the controller": (ROLE + to("localhost"), [], [True], [True, True, True]),
     "a flag for the first host": (ROLE + to("a"), [], [True], [True, None, None]),
