@@ -11,6 +11,7 @@ import socket
 import pytest
 
 from lab import Deployment
+from lab.checkout import CHECKOUT
 from lab.runners.ad_hoc import read_results
 from lab.runners.modules import RunningModule
 from lab.servers.binaries import known_specs
@@ -94,3 +95,15 @@ def test_failover_with_closed_stdout_leaves_master_unchanged():
             _output, errors = running.process.communicate(timeout=120)
         assert "BrokenPipeError" in errors
         assert deployment.master() == old
+
+
+def test_advice_of_the_readme_keeps_a_configured_become_from_the_command(workspace):
+    advice = "-e ansible_become=false"
+    assert f"`{advice}`" in (CHECKOUT / "README.md").read_text()
+    failing_become = {"ANSIBLE_BECOME": "true", "ANSIBLE_BECOME_EXE": "false", "ANSIBLE_BECOME_ALLOW_SAME_USER": "true"}
+    with Deployment() as deployment:
+        options = f"sentinels={deployment.sentinel_addresses[0]} master_name=mymaster"
+        command = f"ansible localhost --check -m redis_ha.sentinel.failover -a '{options}'"
+        assert workspace.type(command, **failing_become)[0] != 0
+        status, output = workspace.type(f"{command} {advice}", **failing_become)
+    assert (status, "is ignored" in output) == (0, False), output
