@@ -15,6 +15,7 @@ class ActionModule(LiveAction):
     """Runs the module recover, which restores a single master after an outage, and prints the nodes and each step."""
 
     module_name = "redis_ha.sentinel.recover"
+    moves_masters = True
 
     def ended(self, result: dict[str, Any]) -> str:
         """Return the module's message without its long remedy, which the end of the run prints."""

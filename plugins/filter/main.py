@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any, Callable
 
 from ansible import context
@@ -12,6 +13,7 @@ from ansible.errors import AnsibleFilterError
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ..module_utils._input.secrets import printable
+from ..plugin_utils._common.dns import look_up
 from ..plugin_utils._common.host_match import host_addresses
 from ..plugin_utils._common.results import Result, is_deferred
 from ..plugin_utils._common.text import listed
@@ -48,11 +50,11 @@ DECISIONS: dict[str, Callable[..., dict[str, Any]]] = {
     "batch_failure": batch.failure,
     "deferral": lambda failed: {"is_deferred": is_deferred(failed)},
     "drain": drain.flow,
-    "drill": drill.flow,
+    "drill": partial(drill.flow, look_up=look_up),
     "failover": failover.flow,
     "fleet": fleet.fleet_entry,
     "hook_cause": window.hook_cause,
-    "move_back": move_back.plan_failback,
+    "move_back": partial(move_back.plan_failback, look_up=look_up),
     "move_back_drained": move_back.with_failures_marked,
     "move_back_result": move_back.with_moves_within_hosts,
     "pinned_moves": changes.pinned_moves,
@@ -60,11 +62,11 @@ DECISIONS: dict[str, Callable[..., dict[str, Any]]] = {
     "precheck": checks.precheck,
     "recover": recover.flow,
     "replace_host": replace_host.outcome,
-    "rolling_connection": plan.connection,
+    "rolling_connection": partial(plan.connection, look_up=look_up),
     "rolling_end": rolling.end,
     "rolling_give_back": moves.give_back,
     "rolling_hook": rolling.hook_failure,
-    "rolling_plan": plan.plan,
+    "rolling_plan": partial(plan.plan, look_up=look_up),
     "status": status.artifact,
 }
 

@@ -122,7 +122,7 @@ from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructa
 from ..module_utils._ansible.connection_options import CONNECTION
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshots import take_snapshots, watched_masters
-from ..plugin_utils._guard.names import nearest
+from ..plugin_utils._common.spelling import nearest
 from ..plugin_utils._inventory.connect import open_connection_pool
 from ..plugin_utils._inventory.groups import GroupNameTakenError
 from ..plugin_utils._inventory.hosts import (

@@ -32,12 +32,12 @@ def find_server(pool: ConnectionPool, master_name: str, host: str) -> Address:
     if len(found) == 1:
         return found[0]
     cause = (
-        f"{len(found)} replicas of {master_name} are on that host"
+        f"has no port, and {len(found)} replicas of {master_name} are on that host"
         if found
-        else (f"no node of {master_name} is known on that host")
+        else f"is not the host of any known node of {master_name}"
     )
     choices = ", ".join(map(str, sorted(found or listed.values())))
-    raise invalid(f"the target {host} has no port, and {cause}: write one of {choices}")
+    raise invalid(f"the target {host} {cause}: write one of {choices}")
 
 
 def master_names(pool: ConnectionPool, given: tuple[str, ...]) -> tuple[str, ...]:

@@ -212,11 +212,10 @@ class Triage:
         there = [node for node in there if node.reachable] or listed
         if len(there) != 1 and not target.port:
             answering = joined(node.address for node in nodes) or "none"
-            text = (
-                f"the target {target.host} has no port, and {len(there)} nodes were found there (reachable nodes:"
-                f" {answering})"
+            cause = (
+                f"has no port, and {len(there)} nodes were found there" if there else "is not the host of a known node"
             )
-            raise failure("target_unfit", text)
+            raise failure("target_unfit", f"the target {target.host} {cause} (reachable nodes: {answering})")
         if why := why_unfit(self.evidence, there[0] if there else None):
             if there:
                 # Sentinel may have demoted the target of a killed run, which has left the master fenced.

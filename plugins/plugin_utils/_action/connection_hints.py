@@ -37,6 +37,7 @@ class ModuleContext:
         owners: Returns the groups, except ``all``, that set one of some variables.
         has_inventory: Whether the inventory has a host besides localhost.
         is_awx_job: Whether AWX runs the play, so that passwords come from a credential.
+        asks_loopback: Whether the Sentinels are given as localhost, which is another machine on each host.
     """
 
     host: str
@@ -49,6 +50,7 @@ class ModuleContext:
     owners: Callable[[Collection[str]], Sequence[str]]
     has_inventory: bool = False
     is_awx_job: bool = False
+    asks_loopback: bool = False
 
     @property
     def sees_environment(self) -> bool:
@@ -80,12 +82,23 @@ def _fitting_sentences(text: str, context: ModuleContext) -> Iterator[tuple[str,
         yield access.DELEGATE, f"({context.name_of('delegate_to')})"
     if access.FOR_A_DRAIN in text and context.reads_variables:
         yield access.FOR_A_DRAIN, "(for a drain, drain_master_names)"
-    if access.CHECK_ADDRESS in text and context.is_remote:
-        yield access.CHECK_ADDRESS, f"The module ran on {context.host}. {access.CHECK_ADDRESS}"
+    if access.CHECK_ADDRESS in text and (where := _where_it_ran(context)):
+        yield access.CHECK_ADDRESS, f"{where} {access.CHECK_ADDRESS}"
     for names in access.LOGIN_NAMES.values():
         for template in (access.GIVE_PASSWORD, access.CORRECT_PASSWORD, access.DROP_PASSWORD):
             if (general := template.format(**names)) in text:
                 yield general, _credential_hint(names["option"], context) or _login_hint(template, names, context)
+
+
+def _where_it_ran(context: ModuleContext) -> str:
+    """Say on which host the module ran, if that may be why it reached no Sentinel; otherwise return ""."""
+    if context.is_remote:
+        return f"The module ran on {context.host}."
+    if context.asks_loopback and context.has_inventory:
+        return (
+            f"The module ran on the controller: to ask another host's Sentinel, set {context.name_of('delegate_to')}."
+        )
+    return ""
 
 
 def _replaced(value: Any, old: str, new: str) -> Any:

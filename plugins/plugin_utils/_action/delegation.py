@@ -19,9 +19,11 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 
 from ...module_utils._ansible.connection_options import OPTIONS
+from ...module_utils._input.inventory_names import entries_in
 from ...module_utils._input.secrets import printable
 from ...module_utils._model.command_line import COMMANDS
 from .._common.display import show
+from .._common.host_match import LOOPBACK_HOSTS
 from .._common.play import play_of
 from .._common.variables import GUARD
 from .._guard.catalog import COLLECTION
@@ -88,7 +90,7 @@ class DelegatingAction(ActionBase):
             self._is_delegate_chosen = False
         said = result.get("msg")
         result = _drop_outdated_exception(
-            said, self._add_connection_hints(self._rewrite_printed_commands(result, task_vars), task_vars)
+            said, self._add_hints(self._rewrite_printed_commands(result, task_vars), task_vars)
         )
         # The role recover ends with the remedy of each master.
         if _role_name(task_vars) != "recover":
@@ -233,7 +235,9 @@ class DelegatingAction(ActionBase):
         host_vars.pop(_PYTHON_INTERPRETER_VARIABLE, None)
         host_vars.update({_PYTHON_INTERPRETER_VARIABLE: given} if given else {})
 
-    def _add_connection_hints(self, result: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def _add_hints(self, result: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        """Add to a module's result what only the controller knows."""
+        sentinels = {entry.host for entry in entries_in(self._task.args.get("sentinels") or "")}
         context = ModuleContext(
             host=str(self._task.delegate_to or task_vars.get("inventory_hostname")),
             is_remote=self._connection.transport != "local",
@@ -245,6 +249,7 @@ class DelegatingAction(ActionBase):
             owners=Inventory(task_vars).owners,
             has_inventory=any(host != CONTROLLER for host in task_vars.get("groups", {}).get("all", ())),
             is_awx_job="awx_job_id" in task_vars,
+            asks_loopback=bool(sentinels) and sentinels <= LOOPBACK_HOSTS,
         )
         return with_fitting_remedies(result, context)
 

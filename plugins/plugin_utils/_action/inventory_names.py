@@ -13,7 +13,7 @@ from __future__ import annotations
 import functools
 import os
 import re
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import Any
 
 from ansible import context
@@ -22,9 +22,14 @@ from ansible.plugins.action import normal
 from ...module_utils._ansible import argspec
 from ...module_utils._ansible.connection_options import OPTIONS
 from ...module_utils._input.inventory_names import INVENTORY_VARIABLE, entries_in, is_address
+from .._common.spelling import misspelt_host
 from .._guard.inventory import Inventory
 from .._guard.warnings import option_meant_by
 from .delegation import DelegatingAction
+
+_ERRORS_OF_A_MISSPELT_HOST = frozenset(
+    {"option_invalid", "target_unknown", "target_unfit", "hosts_unknown", "avoid_unknown", "expected_master_mismatch"}
+)
 
 
 class NamingAction(DelegatingAction):
@@ -55,10 +60,23 @@ class NamingAction(DelegatingAction):
         if text := names.as_text():
             self._task.environment = [*(self._task.environment or []), {INVENTORY_VARIABLE: text}]
 
-    def _hosts_in_options(self) -> set[str]:
+    def _add_hints(self, result: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        """Begin a refusal of an unknown host with the nearest name of the inventory, which the module cannot see."""
+        return self._with_nearest_names(super()._add_hints(result, task_vars), task_vars.get("groups") or {})
+
+    def _with_nearest_names(self, result: dict[str, Any], groups: Mapping[str, Any]) -> dict[str, Any]:
+        if result.get("error") == "masters_left":
+            return {**result, "masters": [self._with_nearest_names(row, groups) for row in result["masters"]]}
+        if result.get("error") not in _ERRORS_OF_A_MISSPELT_HOST:
+            return result
+        typed = sorted(name for name in self._hosts_in_options(without={"sentinels"}) if name in result["msg"])
+        hints = filter(None, (misspelt_host(name, [*groups.get("all", ()), *groups]) for name in typed))
+        return {**result, "msg": "; ".join([*(hint.removesuffix(".") for hint in hints), result["msg"]])}
+
+    def _hosts_in_options(self, without: Collection[str] = ()) -> set[str]:
         """Return the names of hosts and groups that appear in the module's options. IP addresses are left out."""
         options = {"sentinels": os.environ.get(OPTIONS["sentinels"].environment), **self._task.args}
-        values = [options[name] for name in options.keys() & argspec.NAMING_OPTIONS]
+        values = [options[name] for name in options.keys() & argspec.NAMING_OPTIONS if name not in without]
         if isinstance(targets := options.get("targets"), Mapping):
             values += targets.values()
         elif isinstance(targets, str):

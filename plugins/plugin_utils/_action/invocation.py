@@ -30,7 +30,7 @@ from ...module_utils._model.request import inherited_options
 from .._common.files import replace_file
 from .._common.results import Result
 from .._common.text import listed
-from .._common.variables import REQUIRED_VARIABLES
+from .._common.variables import REQUIRED_VARIABLES, with_names
 from .._guard import catalog
 from .._guard.resolver import OptionError, is_secret
 from .._guard.selection import selection_in
@@ -289,7 +289,7 @@ def _read_command_line(loader: Any, connection: Result, own: Collection[str]) ->
     in_files: set[str] = set()
     inline: dict[str, Any] = {}
     for text in filter(None, cli_args.get("extra_vars") or ()):
-        variables = _parse_extra_vars(loader, text)
+        variables = with_names(_parse_extra_vars(loader, text))
         if text.startswith("@") and is_shell and os.path.isfile(os.path.expanduser(text[1:])):
             files += ["-e", f"@{_absolute_if_path(text[1:])}"]
             in_files |= variables.keys()
@@ -311,9 +311,9 @@ def _read_command_line(loader: Any, connection: Result, own: Collection[str]) ->
         if is_shell and "module_name" not in cli_args
         else (),
         arguments=(*_inventory_and_login_arguments(cli_args), *files) if is_shell else (),
-        in_files=frozenset(map(str, in_files)),
+        in_files=frozenset(in_files),
         inline=kept,
-        withheld=(*(str(name) for name in inline if name not in kept), *free_text),
+        withheld=(*(name for name in inline if name not in kept), *free_text),
     )
 
 

@@ -19,6 +19,7 @@ from ansible import constants
 
 from ...module_utils._client.progress_file import ENTRIES_FILE
 from .._common.display import quiet
+from .beyond_limit import with_limit_warning
 from .installed import ModuleAction
 from .progress import LineFormatter, ProgressFormatter, ProgressPrinter
 from .terminal import Terminal
@@ -31,6 +32,7 @@ class LiveAction(ModuleAction):
     """Runs a module and prints its steps. A module itself cannot print while it runs."""
 
     module_name: str
+    moves_masters = False
     shows_every_step = True
     _terminal: Terminal
 
@@ -50,6 +52,14 @@ class LiveAction(ModuleAction):
         self.shows_every_step = bool(self._display.verbosity) or not (task_vars or {}).get(ONLY_EVENTS)
         result.update(self.on_delegate(lambda: self._run_and_show(task_vars or {}), task_vars or {}))
         return quiet(result, self._display.verbosity)
+
+    def _add_hints(self, result: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        """Warn if a playbook moves a master from or to a host that ``--limit`` leaves out."""
+        if self.moves_masters and self._is_collection_task():
+            result, warning = with_limit_warning(result, task_vars, self._templar)
+            if warning:
+                self._display.warning(warning)
+        return super()._add_hints(result, task_vars)
 
     def _run_and_show(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         return self._run_locally(task_vars) if self._connection.transport == "local" else self._run_remotely(task_vars)

@@ -61,6 +61,8 @@ _TOPOLOGY_INFO_OPTION_NAMES = {
 class MoveAction(LiveAction):
     """An action plugin that merges the calling role's switchover options into the task's arguments."""
 
+    moves_masters = True
+
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Merge the role's switchover options, if any, into the task's arguments, and run the module."""
         if task_vars and MOVE_VARIABLE in task_vars:

@@ -9,9 +9,11 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import functools
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, Callable
 
+from ...module_utils._input.inventory_names import is_address
+from ...module_utils._model.abridged import abridged
 from .text import listed
 
 ADDRESS = "redis_ha_address"
@@ -20,6 +22,15 @@ ADDRESS = "redis_ha_address"
 It is needed if that is neither the host's name nor its ``ansible_host``.
 """
 SSH_PORT = "22"
+LOOPBACK_HOSTS = frozenset({"127.0.0.1", "::1", "localhost"})
+
+LookUp = Callable[[Sequence[str]], Mapping[str, Sequence[str]]]
+"""A function that maps host names to their IP addresses, and leaves out those that it cannot resolve."""
+
+
+def no_dns(_names: Sequence[str]) -> dict[str, list[str]]:
+    """Resolve no name."""
+    return {}
 
 
 def host_addresses(
@@ -48,6 +59,28 @@ def host_addresses(
         name: list(dict.fromkeys([*own[name], *(address for address in ssh[name] if address not in taken), name]))
         for name in hosts
     }
+
+
+def resolved_hosts(
+    hosts: Mapping[str, Sequence[str]], servers: Iterable[str], look_up: LookUp
+) -> dict[str, tuple[str, ...]]:
+    """Return the inventory hosts on which only DNS finds one of ``servers``, each with that server's address added.
+
+    Only a host's most reliable address is resolved: if it has an ``ansible_host``, its name may belong to another
+    machine in DNS. Nor does 127.0.0.1 count, which means the controller here and the server's own host to Sentinel.
+
+    Args:
+        hosts: What ``host_addresses`` returned. Their names are looked up in this order.
+        servers: The servers as ``host:port``.
+        look_up: Asks DNS.
+    """
+    places = sorted({host_part(server) for server in servers} - LOOPBACK_HOSTS)
+    own = {host: known[0].strip("[]").lower() for host, known in hosts.items() if known and places}
+    names = [it for it in dict.fromkeys([*places, *own.values()]) if not (is_address(it) or it in LOOPBACK_HOSTS)]
+    found = look_up(names) if names and own else {}
+    ips = {name: {name, *found.get(name, ())} - LOOPBACK_HOSTS for name in (*places, *own.values())}
+    more = {host: [it for it in places if it != name and ips[it] & ips[name]] for host, name in own.items()}
+    return {host: (*hosts[host], *more[host]) for host in own if more[host]}
 
 
 def _shared_logins(
@@ -122,3 +155,8 @@ def as_listed(address: str, servers: Collection[str], hosts: Mapping[str, Iterab
     # The order of the host's addresses decides, so redis_ha_address wins over ansible_host.
     meant = (server for known in hosts.get(name, ()) for server in on_port if hosts_of(server, {name: [known]}))
     return address if address in servers else next(meant, address)
+
+
+def beyond_limit(hosts: Sequence[str]) -> str:
+    """Return the warning for a run that may promote or demote nodes on ``hosts``, which ``--limit`` leaves out."""
+    return f"--limit only selects the deployment. It does not keep the nodes on {abridged(hosts)} from changing roles."

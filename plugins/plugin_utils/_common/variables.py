@@ -8,6 +8,9 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from typing import Any
+
 CHECK_ROLES = ("precheck", "postcheck")
 """The roles that only check."""
 
@@ -61,3 +64,8 @@ DEPLOYMENT_ARTIFACT_PREFIX = "redis_ha_fleet_of_"
 
 REQUIRED_VARIABLES = "redis_ha_required_variables"
 """The variable in which a printed command names the extra variables that it has left out, and that its run needs."""
+
+
+def with_names(variables: Mapping[Any, Any]) -> dict[str, Any]:
+    """Return the variables without the keys that are no text. YAML also allows a number or a boolean as a key."""
+    return {name: value for name, value in variables.items() if isinstance(name, str)}

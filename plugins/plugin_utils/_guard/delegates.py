@@ -23,7 +23,6 @@ from .resolver import Found, OptionError, Resolver
 
 ON_THE_CONTROLLER = "__redis_ha_on_the_controller"
 """The variable that marks a play which uses its host only for that host's variables, and does not maintain it."""
-LOOPBACK_HOSTS = frozenset({"127.0.0.1", "::1", "localhost"})
 _MAINTENANCE_HOST_VARIABLES = (
     "failover_avoid",
     "drain_hosts",

@@ -18,7 +18,7 @@ from typing import Any
 
 from ansible import constants
 
-from .._common.variables import ROLE_RESULTS
+from .._common.variables import ROLE_RESULTS, with_names
 from .delegated_facts import IN_A_LOOP, NOT_DELEGATED, Targets, delegated_facts
 from .inventory import Inventory
 from .names import INTERNAL
@@ -147,7 +147,7 @@ def _digests(task_vars: Mapping[str, Any], host: str) -> dict[str, str]:
         str(name): _digest(json.dumps([id(facts[name]), facts[name]], default=id, skipkeys=True))
         if name in facts
         else ""
-        for name in task_vars["hostvars"].raw_get(host)
+        for name in with_names(task_vars["hostvars"].raw_get(host))
         # Ansible's own variables say how to reach one host.
         if not (name in ROLE_RESULTS or INTERNAL.match(name) or name.startswith(("ansible_", "discovered_")))
     }

@@ -23,7 +23,7 @@ from ...module_utils._input.addresses import hosts
 from ...module_utils._input.inventory_names import InventoryNames, is_address
 from ...module_utils._input.lists import InputError
 from .._common.host_match import ADDRESS, is_port_forward, ssh_port
-from .._common.variables import INVENTORY_VARIABLES, ROLE_RESULTS
+from .._common.variables import INVENTORY_VARIABLES, ROLE_RESULTS, with_names
 
 CONTROLLER = "localhost"
 _VARIABLES_THAT_LOCALHOST_DOES_NOT_LEND = frozenset({ADDRESS, *INVENTORY_VARIABLES, *ROLE_RESULTS})
@@ -42,8 +42,7 @@ class Inventory:
     @property
     def extra(self) -> Mapping[str, Any]:
         """The extra variables, not evaluated."""
-        extra: Mapping[str, Any] = self._variable_manager._extra_vars
-        return extra
+        return with_names(self._variable_manager._extra_vars)
 
     def variables(self, host: str | None, without_extra: Collection[str] = (), **scope: Any) -> dict[str, Any]:
         """Return the variables of a host, not evaluated.
@@ -69,7 +68,7 @@ class Inventory:
         own = self.variables(host, without_extra=self.extra).keys() | _VARIABLES_THAT_LOCALHOST_DOES_NOT_LEND
         return {
             name: value
-            for name, value in self.variables(CONTROLLER, without_extra=self.extra).items()
+            for name, value in with_names(self.variables(CONTROLLER, without_extra=self.extra)).items()
             if name not in own and not name.startswith(("ansible_", "discovered_", "__"))
         }
 

@@ -21,9 +21,9 @@ from ansible.inventory.manager import split_host_pattern
 from ...module_utils._input.inventory_names import entries_in
 from ...module_utils._input.lists import trimmed
 from ...module_utils._model.address import DEFAULT_SENTINEL_PORT
-from .._common.host_match import ADDRESS
+from .._common.host_match import ADDRESS, LOOPBACK_HOSTS
 from . import catalog
-from .delegates import LOOPBACK_HOSTS, candidates
+from .delegates import candidates
 from .inventory import CONTROLLER, Inventory
 from .play_vars import lent_selection, write_borrowed_variables
 from .resolver import OptionError, Resolver

@@ -16,7 +16,7 @@ from ...module_utils._ansible.read_move import WAIVABLE
 from ...module_utils._input.lists import trimmed
 from ...module_utils._input.secrets import shown
 from .._common.text import listed
-from .._common.variables import REQUIRED_VARIABLES
+from .._common.variables import REQUIRED_VARIABLES, with_names
 from . import catalog
 from .approval import BOUND_ROLES, bind
 from .delegates import ON_THE_CONTROLLER, candidates
@@ -92,7 +92,7 @@ def _admit(variables: Source, asked: Asked) -> Admitted:
     known = _collect_known_names(variables, asked, playbook)
     _refuse_limit(variables, playbook)
     _refuse_cut_value(variables, known, bool(asked.playbook))
-    findings = examine(variables.all, variables.extra, known)
+    findings = examine(with_names(variables.all), variables.extra, known)
     resolver = Resolver(variables, playbook)
     reader = Reader(resolver, asked.began_s)
     roles = _read_options(reader, asked, findings.refused)

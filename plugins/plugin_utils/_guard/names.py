@@ -8,13 +8,13 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-import difflib
 import functools
 import re
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
 
 from ...module_utils._checks.registry import CHECKS as DECLARED_CHECKS
+from .._common.spelling import is_one_typo, nearest
 from .._common.variables import ARTIFACTS, DEPLOYMENT_ARTIFACT_PREFIX, INVENTORY_VARIABLES, ROLE_RESULTS
 from .approval import PLAN_PREFIX
 
@@ -66,9 +66,6 @@ CUT_OFF = "_raw_params"
 CHECKS = frozenset(DECLARED_CHECKS)
 """The names of all checks of health_check. A waiver names a check by the same name."""
 
-SIMILAR = 0.85
-"""How similar two names must be (0 to 1, difflib) for one to count as a misspelling of the other."""
-
 
 @dataclass(frozen=True)
 class Known:
@@ -119,36 +116,6 @@ class Findings:
 class _Found:
     refused: list[str] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
-
-
-def is_one_typo(typed: str, meant: str) -> bool:
-    """Return whether two names differ by one typo: a missing, added or wrong letter, or two swapped letters."""
-    if typed == meant or abs(len(typed) - len(meant)) > 1:
-        return False
-    start = 0
-    while start < min(len(typed), len(meant)) and typed[start] == meant[start]:
-        start += 1
-    rest, wanted = typed[start:], meant[start:]
-    return (
-        rest[1:] == wanted
-        or rest == wanted[1:]
-        or (bool(rest) and bool(wanted) and rest[1:] == wanted[1:])
-        or (len(rest) > 1 and rest[:2] == wanted[1::-1] and rest[2:] == wanted[2:])
-    )
-
-
-def nearest(typed: str, known: Iterable[str], similar: float = SIMILAR) -> str:
-    """Return the known name that was probably meant; empty if none is similar enough.
-
-    ``similar`` is the minimum ``difflib`` similarity to ``typed``, from 0 to 1. A name that is one typo away always
-    matches.
-    """
-    names = sorted(known)
-    typos = [name for name in names if is_one_typo(typed, name)]
-    if typos:
-        return typos[0]
-    close = difflib.get_close_matches(typed, names, 1, similar)
-    return close[0] if close else ""
 
 
 def examine(names: Iterable[str], extra: Collection[str], known: Known) -> Findings:

@@ -21,9 +21,10 @@ from ...module_utils._ansible.connection_options import OPTIONS
 from ...module_utils._input.inventory_names import entries_in
 from ...module_utils._input.lists import trimmed
 from ...module_utils._model.address import DEFAULT_SENTINEL_PORT
+from .._common.host_match import LOOPBACK_HOSTS
 from .._common.play import play_of
 from .._common.variables import JOINED_OPTIONS
-from .delegates import LOOPBACK_HOSTS, candidates, setting
+from .delegates import candidates, setting
 from .inventory import CONTROLLER, Inventory
 from .resolver import OptionError, resolver_of
 from .variables import Variables, evaluate

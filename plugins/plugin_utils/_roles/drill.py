@@ -11,14 +11,15 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from ...module_utils._input.secrets import Mask
 from ...module_utils._model.address import Address
 from ...module_utils._model.identity import is_name
-from .._common.host_match import as_listed, host_of, host_part, hosts_of
+from .._common.host_match import LookUp, as_listed, beyond_limit, host_of, host_part, hosts_of, no_dns, resolved_hosts
 from .._common.results import Result, waive
+from .._common.spelling import misspelt_host
 from .._common.text import clean
 from .._records.drill import Drill
 from .._records.health import Health
@@ -38,6 +39,7 @@ class DrillRun:
 
     Attributes:
         hosts: Inventory host -> its addresses.
+        selected: The hosts of ``--limit``; none without a limit.
         history: The text of the history file.
         trial: The result of :attr:`trial_command`, which only a dry run runs.
         other_steps: The results of the tasks that start watch_failover, wait for that module, and clean up.
@@ -52,6 +54,7 @@ class DrillRun:
     now: str
     host: str
     hosts: Mapping[str, tuple[str, ...]]
+    selected: Names
     stop_command: str
     start_command: str
     give_back: bool
@@ -105,7 +108,7 @@ def refusal(run: DrillRun) -> str:
     if master and master != run.old_master:
         if _may_be_the_same(master, expected):
             return (
-                f"Sentinel shows the master as {master}, and a drill does not ask DNS whether that is {expected}. "
+                f"Sentinel shows the master as {master}, and the inventory does not show whether that is {expected}. "
                 f"If it is, set expected_master to {master}. If not, find out what moved the master. Nothing was done."
             )
         return (
@@ -118,11 +121,11 @@ def refusal(run: DrillRun) -> str:
             "Nothing was done."
         )
     if not run.host_to_stop:
-        return (
+        cause = misspelt_host(expected.rpartition(":")[0], run.hosts) or (
             f"No host of the inventory is known to have the address of {expected}. "
-            f"Name the master's host in drill_host, or set redis_ha_address on that host to {host_part(expected)}. "
-            "Nothing was done."
+            f"Name the master's host in drill_host, or set redis_ha_address on that host to {host_part(expected)}."
         )
+        return f"{cause} Nothing was done."
     return _login_refusal(run)
 
 
@@ -133,6 +136,19 @@ def _login_refusal(run: DrillRun) -> str:
         f"The drill needs {run.host_to_stop}, but Ansible cannot log in ({clean(run.trial.reason).rstrip('.')}). "
         "Restore the access, or correct drill_host. Nothing was done."
     )
+
+
+def _with_resolved_hosts(run: DrillRun, look_up: LookUp) -> DrillRun:
+    """Ask DNS if the inventory alone does not show the master's host, or that the expected master is the master."""
+    expected, master = run.expected_master, run.precheck.snapshot.master
+    name = expected.rpartition(":")[0]
+    if master and master != run.old_master and name in run.hosts:
+        found = resolved_hosts({name: run.hosts[name]}, [master], look_up)
+    elif run.allowed and expected and not run.host_to_stop:
+        found = resolved_hosts(run.hosts, [expected], look_up)
+    else:
+        return run
+    return replace(run, hosts={**run.hosts, **found})
 
 
 def _may_be_the_same(one: str, other: str) -> bool:
@@ -162,6 +178,10 @@ def plan_lines(run: DrillRun) -> list[str]:
             f"warning   the command {run.trial_command} fails on {run.host_to_stop} ({clean(_error_output(run.trial))}). "
             "Check become and Python there, and the service in drill_stop_command and drill_start_command."
         )
+    nodes = run.precheck.snapshot.nodes
+    hosts = {run.host_to_stop, *(host_of(node.address, run.hosts) for node in nodes)}
+    if run.selected and (outside := sorted(hosts - {"", *run.selected})):
+        lines.append(f"warning   {beyond_limit(outside)}")
     return lines
 
 
@@ -273,10 +293,11 @@ def window(run: DrillRun, result: Result) -> dict[str, Any]:
     }
 
 
-def flow(results: Result) -> dict[str, Any]:
+def flow(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
     """Compute the variables of the role drill: any refusal, the host to stop, the plan, and the result so far."""
     mask = Mask(results.get("secrets") or ())
     run = parse(DrillRun, {**results, **{task: mask(results.get(task)) for task in ("stop", "start")}})
+    run = _with_resolved_hosts(run, look_up)
     result = conclude(run)
     return {
         "refusal": refusal(run),

@@ -8,18 +8,19 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
-from .._common.host_match import as_listed, host_part
+from .._common.host_match import LookUp, as_listed, host_part, no_dns, resolved_hosts
 from .._common.results import Result
+from .._common.spelling import misspelt_host
 from .._records.health import MasterView
 from .._records.parser import parse
 from .rolling.order import RefusalError
 from .rolling.state_file import StateFileError, explain, read_record
 
 
-def plan_failback(seen: Result) -> dict[str, Any]:
+def plan_failback(seen: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
     """Plan a failback: find the masters that are not on their target, and the ``drain`` calls that move them there.
 
     Each host gets a separate call, because a host that one master leaves may be the target of another. Masters that
@@ -27,12 +28,14 @@ def plan_failback(seen: Result) -> dict[str, Any]:
 
     Args:
         seen: ``targets`` (name -> ``host:port``), ``state`` (text of a state file, for a run without targets),
-            ``state_path``, ``masters`` of topology_info, ``hosts`` (inventory host -> its addresses).
+            ``state_path``, ``masters`` of topology_info, ``hosts`` (inventory host -> its addresses), ``inventory``
+            (all hosts).
+        look_up: Asks DNS.
     """
     nothing: dict[str, Any] = {"refusal": "", "drains": [], "within_hosts": [], "planned": [], "lines": []}
     masters = seen.get("masters") or {}
     wanted = {
-        name: as_listed(str(target), _nodes(masters.get(name) or {}), seen.get("hosts") or {})
+        name: _as_listed(str(target), _nodes(masters.get(name) or {}), seen.get("hosts") or {}, look_up)
         for name, target in (seen.get("targets") or {}).items()
     }
     try:
@@ -43,7 +46,7 @@ def plan_failback(seen: Result) -> dict[str, Any]:
                 "or move_back_state_file to the state file of a rolling maintenance."
             )
         for name, address in wanted.items():
-            _refuse_unknown_target(name, str(address), masters)
+            _refuse_unknown_target(name, str(address), masters, seen.get("inventory") or ())
     except RefusalError as refusal:
         return {**nothing, "refusal": f"{explain(refusal, seen.get('state_path', ''))} No master was moved back."}
     away = {name: str(target) for name, target in wanted.items() if masters[name]["master"] != target}
@@ -90,7 +93,13 @@ def _nodes(master: Result) -> list[str]:
     return [row["address"] for row in master.get("nodes") or ()]
 
 
-def _refuse_unknown_target(name: str, address: str, masters: Mapping[str, Result]) -> None:
+def _as_listed(target: str, nodes: Sequence[str], hosts: Mapping[str, Sequence[str]], look_up: LookUp) -> str:
+    """Return a target as Sentinel lists it. DNS is asked only if the inventory alone matches no node."""
+    found = as_listed(target, nodes, hosts)
+    return found if found in nodes else as_listed(target, nodes, resolved_hosts(hosts, nodes, look_up))
+
+
+def _refuse_unknown_target(name: str, address: str, masters: Mapping[str, Result], inventory: Sequence[str]) -> None:
     """Refuse a master, or a target for it, that the Sentinels do not know.
 
     Raises:
@@ -101,4 +110,5 @@ def _refuse_unknown_target(name: str, address: str, masters: Mapping[str, Result
     if not masters[name].get("master"):
         raise RefusalError(f"The Sentinels do not report one master of {name}.")
     if address not in _nodes(masters[name]):
-        raise RefusalError(f"The Sentinels list no node {address} for {name}.")
+        cause = misspelt_host(address.rpartition(":")[0], inventory)
+        raise RefusalError(f"{cause} The Sentinels list no node {address} for {name}.".lstrip())

@@ -14,6 +14,7 @@ __drill_seen:
   now: "{{ now(utc=true, fmt='%Y-%m-%dT%H:%M:%SZ') }}"
   host: "{{ __drill_options.host }}"
   hosts: "{{ hostvars | redis_ha.sentinel.host_addresses }}"
+  selected: "{{ __redis_ha_selection.limit | default([]) if __redis_ha_on_the_controller is defined else [] }}"
   stop_command: "{{ __drill_options.stop_command }}"
   start_command: "{{ __drill_options.start_command }}"
   precheck: "{{ precheck_result }}"

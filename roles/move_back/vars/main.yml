@@ -10,6 +10,7 @@ __move_back_no_state: "{{ 'unreadable' if __move_back_path is ansible.builtin.ex
 __move_back_seen:
   targets: "{{ __move_back_options.targets }}"
   hosts: "{{ hostvars | redis_ha.sentinel.host_addresses(__move_back_options.targets.values() | list) }}"
+  inventory: "{{ groups['all'] }}"
   state: "{{ __move_back_state if __move_back_options.state_file else '' }}"
   state_path: "{{ __move_back_path if __move_back_options.state_file else '' }}"
   masters: "{{ __move_back_topology.masters | default({}) }}"

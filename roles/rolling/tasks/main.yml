@@ -97,6 +97,7 @@
           began_s: "{{ __rolling_guard.began_s }}"
           serial: "{{ rolling_plan.serial }}"
           sentinels: "{{ rolling_plan.sentinels }}"
+          resolved: "{{ rolling_plan.resolved }}"
           edits: "{{ rolling_plan.edits }}"
           blocked_before: "{{ rolling_plan.blocked_before }}"
           skipped_services: "{{ rolling_plan.skipped_services[item] | default([]) }}"

@@ -50,7 +50,7 @@ __rolling_answers: "{{ __rolling_edits.results | default([{'msg': __rolling_edit
 
 # The options and results for the batch of hosts that is being maintained.
 __rolling_batch:
-  hosts: "{{ hostvars | redis_ha.sentinel.host_addresses }}"
+  hosts: "{{ hostvars | redis_ha.sentinel.host_addresses | combine(__rolling_start.resolved) }}"
   shared: "{{ hostvars | redis_ha.sentinel.host_addresses(shared=true) }}"
   min_replicas: "{{ __rolling_options.min_replicas }}"
   min_sentinels: "{{ __rolling_options.min_sentinels }}"
@@ -71,7 +71,7 @@ __rolling_seen_at_the_end:
   now: "{{ __rolling_now }}"
   masters: "{{ __rolling_topology.masters }}"
   finished: "{{ __rolling_finished }}"
-  hosts: "{{ hostvars | redis_ha.sentinel.host_addresses }}"
+  hosts: "{{ hostvars | redis_ha.sentinel.host_addresses | combine(rolling_plan.resolved | default({})) }}"
   shared: "{{ hostvars | redis_ha.sentinel.host_addresses(shared=true) }}"
   edits: "{{ rolling_plan.edits | default({}) }}"
   answers: "{{ __rolling_answers }}"

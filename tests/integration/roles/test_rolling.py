@@ -289,7 +289,7 @@ def test_rolling_maintenance_refuses_host_missing_from_inventory(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     run = roll(workspace, fleet, "http://127.0.0.1:1", tmp_path / "state.json", rolling_hosts="redis-9")
-    assert run.message == "The inventory has no host and no group redis-9. Nothing was done."
+    assert run.message == "The inventory has no host redis-9; the nearest name is redis-1. Nothing was done."
     assert not (tmp_path / "state.json").exists()
 
 

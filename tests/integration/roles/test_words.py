@@ -90,7 +90,7 @@ def test_module_accepts_sentinel_url_comma_separated_hosts_and_target_without_po
     assert run_module("failover", **given(three_hosts, target=second))["outcome"] == "unchanged"
     nowhere = run_module("failover", **given(three_hosts, target="127.0.0.9"))
     assert nowhere["error"] == "option_invalid"
-    assert "no node of mymaster is known on that host: write one of" in nowhere["msg"]
+    assert "is not the host of any known node of mymaster: write one of" in nowhere["msg"]
 
 
 @pytest.mark.exhaustive

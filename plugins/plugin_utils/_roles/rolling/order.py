@@ -14,7 +14,8 @@ from typing import Any
 
 from ....module_utils._model.condition import Condition
 from ....module_utils._model.wording import counted, with_verb
-from ..._common.host_match import hosts_of
+from ..._common.host_match import LookUp, beyond_limit, hosts_of, resolved_hosts
+from ..._common.spelling import misspelt_host
 from ..._common.text import listed
 from ..._records.health import MasterView, NodeRow
 from .machines import Machines
@@ -216,9 +217,35 @@ def named_hosts(asked: Any, groups: Mapping[str, Iterable[str]], inventory: Sequ
     names = listed(asked)
     for name in names:
         if name not in groups and name not in inventory:
-            raise RefusalError(f"The inventory has no host and no group {name}.")
+            unknown = f"The inventory has no host and no group {name}."
+            raise RefusalError(misspelt_host(name, [*inventory, *groups]) or unknown)
     named = {host for name in names for host in groups.get(name, [name])}
     return [host for host in inventory if host in named]
+
+
+def hosts_found_by_dns(
+    groups: Sequence[MasterGroup], hosts: Mapping[str, Sequence[str]], named: Sequence[str], look_up: LookUp
+) -> dict[str, tuple[str, ...]]:
+    """Return the hosts on which DNS finds further servers, if the run would be refused for lack of a match.
+
+    Otherwise DNS is not asked. A run that the inventory alone allows must not also restart hosts that only DNS matches.
+
+    Args:
+        groups: The masters, matched without DNS.
+        hosts: Inventory host -> its addresses.
+        named: The hosts to maintain; empty for all that have a server.
+        look_up: Asks DNS.
+    """
+    servers: list[Node | Sentinel] = [it for group in groups for it in group.nodes]
+    servers += [it for group in groups for it in group.sentinels]
+    matched = {server.host for server in servers} - {""}
+    wanted = set(named) or matched
+    nodes = (node for group in groups if group.touched_by(wanted) for node in group.nodes)
+    if wanted and wanted <= matched and all(node.host for node in nodes):
+        return {}
+    # The time may not suffice for a large inventory.
+    likeliest_first = {host: hosts[host] for host in (*named, *sorted(matched), *hosts)}
+    return resolved_hosts(likeliest_first, [server.address for server in servers], look_up)
 
 
 def refuse_duplicate_addresses(masters: Mapping[str, MasterView], hosts: Mapping[str, Iterable[str]]) -> None:
@@ -259,7 +286,7 @@ def wanted_hosts(asked: Any, named: Sequence[str], inventory: Sequence[str], fou
         if listed(asked)
         else [host for host in inventory if any(group.touched_by([host]) for group in found)]
     )
-    how = "Hosts are matched by inventory name, ansible_host or redis_ha_address"
+    how = "If Sentinel knows a host by another address than Ansible does, set redis_ha_address for that host"
     if not chosen:
         source = "rolling_hosts" if listed(asked) else "the inventory"
         how = how if set(inventory) - {"localhost"} else "Add -i with an inventory of the Redis hosts"
@@ -348,6 +375,13 @@ def warn_of_unmatched_sentinels(groups: Sequence[MasterGroup]) -> list[str]:
         "host to maintain, set redis_ha_address for that host."
     )
     return [warning] if unmatched else []
+
+
+def limit_warnings(groups: Sequence[MasterGroup], hosts: Sequence[str], limit: Collection[str]) -> list[str]:
+    """Warn if a master has to leave one of ``hosts``, and may move to a host that ``--limit`` leaves out."""
+    heirs = {node.host for it in groups for host in hosts if it.master_on([host]) for node in it.candidates([host])}
+    outside = sorted(heirs - {"", *limit})
+    return [f"Warning: {beyond_limit(outside)}"] if limit and outside else []
 
 
 def _too_few_replicas(group: MasterGroup, batch: Sequence[str], min_replicas: int) -> str:

@@ -16,6 +16,7 @@ from ....module_utils._input import addresses
 from ....module_utils._input.times import time_s
 from ....module_utils._model.abridged import abridged
 from ....module_utils._model.wording import without_servers
+from ..._common.host_match import LookUp, no_dns
 from ..._common.results import Result
 from ..._records.health import Health, MasterView, root_causes
 from ..._records.parser import Names, parse
@@ -27,6 +28,8 @@ from .order import (
     RefusalError,
     batches,
     cordoned_hosts,
+    hosts_found_by_dns,
+    limit_warnings,
     named_hosts,
     read_groups,
     refuse_duplicate_addresses,
@@ -103,7 +106,7 @@ class PlanInput:
     answers: tuple[Answer, ...]
 
 
-def plan(results: Result) -> dict[str, Any]:
+def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
     """Plan a rolling maintenance from the role's options and checks in ``results``.
 
     Return the hosts in batches that go down together and the initial content of the state file, or a ``refusal`` with
@@ -123,6 +126,9 @@ def plan(results: Result) -> dict[str, Any]:
         if missing := inputs.missing:
             raise RefusalError(" ".join(missing))
         named = named_hosts(inputs.wanted, inputs.groups, inventory)
+        groups = read_groups(inputs.masters, inputs.hosts, named, inputs.shared)
+        resolved = hosts_found_by_dns(groups, inputs.hosts, named, look_up)
+        inputs = replace(inputs, hosts={**inputs.hosts, **resolved})
         refuse_duplicate_addresses(inputs.masters, {name: inputs.hosts[name] for name in named or inventory})
         groups = read_groups(inputs.masters, inputs.hosts, named, inputs.shared, inputs.maintenance)
         wanted = wanted_hosts(inputs.wanted, named, inventory, groups)
@@ -162,6 +168,7 @@ def plan(results: Result) -> dict[str, Any]:
     warnings = [*_warn_of_failing_starts(inputs), *refused_writes(inputs.masters, groups, in_turn)]
     warnings += [*warn_of_unmatched_sentinels(groups), *(repair.warning for repair in repairs)]
     warnings += [f"Warning: {obstacle}" for obstacle in shared_machine_obstacles(groups, in_turn)]
+    warnings += limit_warnings(groups, in_turn, inputs.selected)
     return {
         **nothing,
         "notes": doubts,
@@ -182,6 +189,7 @@ def plan(results: Result) -> dict[str, Any]:
         ],
         "state": record.as_result(),
         "sentinels": sentinels,
+        "resolved": {host: list(addresses) for host, addresses in resolved.items()},
     }
 
 
@@ -209,12 +217,14 @@ def _list_blocked_before(inputs: PlanInput, groups: Sequence[MasterGroup], recor
     return tuple(sorted((blocked - touched) | (touched & set(record.blocked_before))))
 
 
-def connection(options: Result, state: object, hosts: Mapping[str, Sequence[str]]) -> dict[str, Any]:
+def connection(
+    options: Result, state: object, hosts: Mapping[str, Sequence[str]], look_up: LookUp = no_dns
+) -> dict[str, Any]:
     """Return the connection options for planning.
 
     A resumed run uses all Sentinels in the state file, because the one that the operator named may be stopped.
     """
-    sentinels = stored_sentinels(state, _normalize_sentinels(options.get("sentinels")), hosts)
+    sentinels = stored_sentinels(state, _normalize_sentinels(options.get("sentinels")), hosts, look_up)
     return {**options, **({"sentinels": sentinels} if sentinels else {})}
 
 

@@ -16,7 +16,7 @@ from typing import Any
 
 from ....module_utils._model.abridged import abridged
 from ....module_utils._model.formats import STATE_FORMAT, FormatError, require_format
-from ..._common.host_match import host_of, host_part
+from ..._common.host_match import LookUp, host_of, host_part, resolved_hosts
 from ..._records.move import Move, read_move
 from .order import MasterGroup, RefusalError
 
@@ -314,12 +314,14 @@ def finish(record: Record, done: Iterable[str]) -> Record:
     return replace(record, done=tuple(dict.fromkeys([*record.done, *done])), in_hand=(), is_drained=False)
 
 
-def stored_sentinels(state: object, asked: Sequence[str], hosts: Mapping[str, Iterable[str]]) -> list[str]:
+def stored_sentinels(
+    state: object, asked: Sequence[str], hosts: Mapping[str, Sequence[str]], look_up: LookUp
+) -> list[str]:
     """Return the Sentinels in the state file if this run resumes an unfinished host; otherwise an empty list.
 
     ``asked``, the Sentinels given to this run, must equal those given to the interrupted run. A name such as localhost
     could still mean another deployment. So ``asked`` must also include a remote IP address, or a server in the state
-    file must be on one of the inventory's ``hosts``.
+    file must be on one of the inventory's ``hosts``, if need be by DNS.
     """
     try:
         record = read_record(state)
@@ -328,7 +330,8 @@ def stored_sentinels(state: object, asked: Sequence[str], hosts: Mapping[str, It
     if not record.in_hand or tuple(asked) != record.asked_sentinels:
         return []
     is_ours = any(map(_is_remote_ip, asked)) or any(host_of(address, hosts) for address in record.servers)
-    return list(record.sentinels) if is_ours else []
+    maintained = {host: hosts[host] for host in record.hosts if host in hosts}
+    return list(record.sentinels) if is_ours or resolved_hosts(maintained, record.servers, look_up) else []
 
 
 def _is_remote_ip(address: str) -> bool:

@@ -203,3 +203,16 @@ def test_remedy_fits_how_the_run_was_started(task_vars, monkeypatch, general, ho
     task = RoleTask("failover", **{host: {"failed": True, "msg": f"No. {general}", "remedy": general}})
     result = task.run(**task_vars(host, **variables))
     assert (result["msg"], result["remedy"], task.warnings) == (f"No. {fitting}", fitting, [])
+
+
+@pytest.mark.parametrize(
+    ("sentinels", "has_inventory", "is_named"),
+    [("127.0.0.1:26379", True, True), ("127.0.0.1:26379", False, False), ("localhost,192.0.2.1", True, False)],
+)
+def test_refused_loopback_sentinel_names_the_delegate_if_there_are_other_hosts(
+    task_vars, sentinels, has_inventory, is_named
+):
+    task = RoleTask("failover", localhost={"failed": True, "msg": access.CHECK_ADDRESS})
+    task.task.args = {"sentinels": sentinels}
+    result = task.run(**task_vars("localhost", **({} if has_inventory else {"groups": {"all": []}})))
+    assert ("set redis_ha_delegate_to" in result["msg"]) == is_named

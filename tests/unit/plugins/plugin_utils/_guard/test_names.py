@@ -10,6 +10,11 @@ import string
 from collections.abc import Iterator
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.spelling import (
+    is_one_typo,
+    misspelt_host,
+    nearest,
+)
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.text import listed
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import role_variables, short_names
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.names import (
@@ -18,8 +23,6 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.names imp
     ROLE_RESULTS,
     Known,
     examine,
-    is_one_typo,
-    nearest,
     refusal,
     refusal_of_module_defaults,
     unknown_waivers,
@@ -189,3 +192,12 @@ def test_list_option_accepts_comma_separated_string(value: object, expected: tup
 def test_unknown_variable_error_says_no_server_was_contacted() -> None:
     said = refusal(["avoidd is unknown; did you mean avoid?"])
     assert said.startswith("No server was contacted: avoidd is unknown; did you mean avoid? If a name belongs to")
+
+
+@pytest.mark.parametrize(
+    ("typed", "meant"),
+    [("reids-2", "redis-2"), ("db", "db.example"), ("redis-2", ""), ("redis-master", ""), ("192.0.2.2", "")],
+)
+def test_nearest_host_is_named_only_for_a_name_that_the_inventory_nearly_has(typed: str, meant: str) -> None:
+    said = misspelt_host(typed, ["redis-1", "redis-2", "db.example", "192.0.2.1"])
+    assert said == (meant and f"The inventory has no host {typed}; the nearest name is {meant}.")

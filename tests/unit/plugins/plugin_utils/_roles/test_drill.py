@@ -74,7 +74,7 @@ BACK = {
         ({"precheck": {}}, ""),
         ({"expected_master": "redis-1:6379"}, ""),
         ({"expected_master": "db.example.com:6379"}, f"If it is, set expected_master to {OLD}. If not, find out"),
-        ({"precheck": {"snapshot": {"master": "db.example.com:6379"}}}, f"does not ask DNS whether that is {OLD}"),
+        ({"precheck": {"snapshot": {"master": "db.example.com:6379"}}}, f"does not show whether that is {OLD}"),
         ({"expected_master": "redis-1:6380"}, "not redis-1:6380 as expected"),
         (
             {"allowed": False},

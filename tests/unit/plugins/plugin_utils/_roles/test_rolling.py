@@ -140,7 +140,8 @@ def test_sentinel_hosts_share_batch_only_if_quorum_remains() -> None:
 
 REFUSED: dict[str, tuple[dict[str, Any], str]] = {
     "no maintenance": (asked(MIXED, maintenance=""), "Set rolling_maintenance_tasks"),
-    "a host that nobody has": (asked(MIXED, wanted=["redis-9"]), "no host and no group redis-9"),
+    "a host that nobody has": (asked(MIXED, wanted=["redis-9"]), "no host redis-9; the nearest name is redis-1"),
+    "a name unlike any": (asked(MIXED, wanted=["cache"]), "no host and no group cache"),
     "an inventory without servers": (
         asked({"shop": master(6379, (11, 12, 13), (11, 12, 13))}),
         "No host of the inventory matches a server",
