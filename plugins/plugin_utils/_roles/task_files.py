@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from .._common.results import Result
+from .._common.text import inert
 from .task_syntax import Fault, TaskReader
 
 READY_MADE = ("restart", "reboot", "upgrade")
@@ -70,6 +71,8 @@ def examine(options: Result, role: str, search_path: Sequence[str], playbooks: S
         faults = [] if found["missing"][option] else list(dict.fromkeys(reader.faults(found["files"][option])))
         # The tasks of an earlier file may install what a later one lacks.
         sure = [it for it in faults if it.is_reached and (option == own[0] or not it.is_lack)]
+        # The role failover loads its failure tasks in every run, but a good run does not run them.
+        sure = [it for it in sure if not (it.can_load and option == "failure_tasks")]
         if sure:
             rejected[option] = _sentences(f"{role}_{option}", sure[0])
         elif faults:
@@ -78,7 +81,8 @@ def examine(options: Result, role: str, search_path: Sequence[str], playbooks: S
 
 
 def _sentences(subject: str, fault: Fault) -> str:
-    return f"{subject}: {fault.cause}. {fault.remedy}."
+    # The cause may quote a template, which Ansible up to 2.18 would evaluate in the result of a filter.
+    return inert(f"{subject}: {fault.cause}. {fault.remedy}.")
 
 
 def _beside(playbooks: Sequence[str]) -> list[str]:

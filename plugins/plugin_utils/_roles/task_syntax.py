@@ -31,13 +31,15 @@ class Fault(NamedTuple):
 
     Attributes:
         is_lack: Whether a module or a file is missing, which earlier tasks could still provide.
-        is_reached: Whether Ansible meets the fault as it loads the file. It may skip an ``include_tasks``.
+        is_reached: Whether Ansible is sure to meet the fault if it runs the file. It may skip an ``include_tasks``.
+        can_load: Whether the file can still be loaded, and fails only when it runs.
     """
 
     cause: str
     remedy: str = "Correct that file"
     is_lack: bool = False
     is_reached: bool = True
+    can_load: bool = False
 
 
 class TaskReader:
@@ -94,7 +96,7 @@ class TaskReader:
         # A role brings the modules of its library along.
         self._has_more_modules |= action == "import_role" or (action == "import_tasks" and "collections" in task)
         if action == "import_playbook":
-            yield _playbook(files[-1])._replace(is_reached="when" not in task)
+            yield _playbook(files[-1])._replace(is_reached="when" not in task, can_load=True)
         elif action in ("include_role", "import_role"):
             IncludeRole.load(task)
         elif action in ("include_tasks", "import_tasks"):
@@ -123,7 +125,7 @@ class TaskReader:
         found = {os.path.realpath(place) for place in places if os.path.isfile(place)}
         if not found:
             # Ansible may know of further folders.
-            yield Fault(f"{files[-1]} includes {name}, which was not found", "Correct that path", True, False)
+            yield Fault(f"{files[-1]} includes {name}, which was not found", "Correct that path", is_reached=False)
         elif len(found) == 1 and found.isdisjoint(map(os.path.realpath, files)):
             yield from self.faults(*files, *found)
 

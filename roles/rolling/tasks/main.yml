@@ -19,10 +19,11 @@
   # Overrides the play's setting. Otherwise the maintenance would start even though its plan was refused.
   ignore_errors: false
   ignore_unreachable: false
+  # Each task evaluates this. Reading a large inventory is slow, and is needed only to resume from a state file.
   module_defaults:
     group/redis_ha.sentinel.all: >-
       {{ lookup('redis_ha.sentinel.connection_options')
-      | redis_ha.sentinel.decide('rolling_connection', __rolling_state, hostvars | redis_ha.sentinel.host_addresses) }}
+      | redis_ha.sentinel.decide('rolling_connection', __rolling_state, hostvars | redis_ha.sentinel.host_addresses if 'in_hand' in __rolling_state else {}) }}
   block:
     - name: Query the Sentinels and the nodes
       redis_ha.sentinel.topology_info:

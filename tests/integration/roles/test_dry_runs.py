@@ -120,6 +120,14 @@ def test_tasks_that_need_no_login_run_with_warnings_despite_broken_files_that_ar
         assert (said in plan, said in report(run)) == (True, True), said
 
 
+def test_restart_runs_if_the_users_first_tasks_install_the_missing_service(site: Site) -> None:
+    without, with_it = (shell_with_services(site.folder, name) for name in ("none", "redis-sentinel"))
+    install = site.file("install.yml", json.dumps([{"command": f"cp {with_it} {without}", "delegate_to": "localhost"}]))
+    given = {"rolling_hosts": "redis-6", "rolling_services": "redis-sentinel", "rolling_before_tasks": install}
+    run = site.roll("restart", {"redis-6": site.having("none")}, **given)
+    assert (run.succeeded, site.restarter.restarted) == (True, ["127.0.0.6"]), run.stdout
+
+
 def test_dry_run_reads_variables_of_the_play_and_only_warns_of_what_may_go_well(site: Site) -> None:
     given = {"rolling_services": "{{ units | default(['redis-server']) }}", "rolling_packages": ["no-such-package"]}
     site.file("site.yml", json.dumps([{"import_playbook": "redis_ha.sentinel.rolling_maintenance", "vars": given}]))

@@ -36,7 +36,7 @@ FILES = {
     "a list of playbooks": ("- import_playbook: other.yml", "rejected", "is a playbook"),
     "no YAML": ("- debug: {msg: hunter2", "rejected", "is not valid YAML"),
     "no list": ("debug: {}", "rejected", "other than a list of tasks"),
-    "a mistyped keyword": ("- {name: One, debug: {}, becom: true}", "rejected", "'One' in"),
+    "a mistyped keyword": ("- {name: '{{ a }}', debug: {}, becom: true}", "rejected", "'{ { a }}' in"),
     "a mistyped module": ("- block: [{servce: {name: hunter2}}]", "rejected", "servce"),
     "a loop on a block": ("- {block: [{debug: {}}], loop: [1]}", "rejected", "'loop' is not a valid attribute"),
     "become on an include": ("- {include_tasks: good.yml, become: true}", "rejected", "'become' is not a valid"),
@@ -119,3 +119,9 @@ def test_unknown_module_is_only_a_warning_if_it_may_still_be_found(
     options = {"before_tasks": "before.yml" * has_earlier_tasks, "after_tasks": "after.yml"}
     found = examine(options, role, [str(tmp_path)])
     assert (bool(found["rejected"]["after_tasks"]), not found["warnings"]) == (is_rejected, is_rejected)
+
+
+def test_failure_tasks_that_fail_only_when_they_run_are_not_rejected(examine, tmp_path):
+    (tmp_path / "page.yml").write_text("- import_playbook: other.yml")
+    found = examine({"failure_tasks": "page.yml"}, "failover", [str(tmp_path)])
+    assert (found["rejected"], len(found["warnings"])) == ({"failure_tasks": ""}, 1)
