@@ -17,6 +17,7 @@ from ansible.errors import AnsibleError
 from ..module_utils._input.secrets import printable
 from ..module_utils._model.notes import warnings_of
 from ..module_utils._model.wording import counted
+from ..plugin_utils._action import last_words
 from ..plugin_utils._action.report import artifact_of, name_with_host, save
 from ..plugin_utils._action.window import WindowAction
 from ..plugin_utils._common.text import inert, listed
@@ -35,7 +36,7 @@ from ..plugin_utils._roles import history, pending
 from ..plugin_utils._roles.batch import result_variable
 from ..plugin_utils._roles.changes import planned_changes
 from ..plugin_utils._roles.checks import precheck_artifacts
-from ..plugin_utils._roles.commands import failback_answers, origins, resume
+from ..plugin_utils._roles.commands import origins, resume
 from ..plugin_utils._roles.window import (
     Verdict,
     concerned,
@@ -88,6 +89,10 @@ class ActionModule(WindowAction):
         ]
         if self._task.args.get("show", True):
             self.terminal.show_lines(lines)
+        else:
+            # A hook runs first. Then the action say shows these lines, and withdraws them.
+            self.terminal.show_at_exit([printable(line) for line in lines], lines)
+        last_words.withdraw(self.summary_key)
         artifact, plan = self._artifact(verdict, files), self._plan_artifact(verdict)
         failures = [window.failure or verdict.headline, *filter(None, problems)]
         failure = printable("\n".join(failures)) if window.failure or any(problems) else ""
@@ -144,14 +149,6 @@ class ActionModule(WindowAction):
         if verdict.window.is_one_way:
             return ""
         return self.failback(verdict.moves_to_fail_back, self._fails_back_one_master(verdict))
-
-    def _failback_line(self, verdict: Verdict) -> str:
-        """Return the failback command. In AWX, where users have no shell, return the answers for a survey."""
-        if not (verdict.failback and self.awx_variable("job_id")):
-            return verdict.failback
-        return self.command(
-            lambda run: failback_answers(verdict.moves_to_fail_back, run, self._fails_back_one_master(verdict))
-        )
 
     def _report_places(self, files: Mapping[str, str], directory: str) -> list[str]:
         """Return where to find the report. AWX deletes a job's files, except in a folder that is exposed to jobs."""
@@ -333,18 +330,15 @@ class ActionModule(WindowAction):
     def _footer_lines(self, verdict: Verdict, note: str, reports: Sequence[str]) -> list[str]:
         deadlines = ("not_after", f"{self.author.role}_not_after") if self.description.get("is_late") else ()
         again = self._resume_command(verdict, deadlines)
-        withheld = self.invocation.withheld if verdict.failback or again else ()
+        back = self.failback_line(verdict.moves_to_fail_back, self._fails_back_one_master(verdict), verdict.failback)
         facts = [
             ("outcome", failed_outcome(verdict, self.description)),
             ("note", note),
             ("note", self._relaunch_note),
-            ("failback", self._failback_line(verdict)),
+            ("failback", back),
             ("resume", again),
             ("note", again and deadlines and "Add not_after for the next window."),
-            (
-                "note",
-                withheld and f"Add these to the command, which omits them as possible secrets: {', '.join(withheld)}",
-            ),
+            ("note", (verdict.failback or again) and self.withheld_note),
             *(("report", place) for place in reports),
         ]
         return [labelled(label, str(text)) for label, text in facts if text]

@@ -24,14 +24,16 @@ class ActionModule(WindowAction):
     def work(self) -> dict[str, Any]:
         """Write the task argument ``state``, if given, to the state file of a rolling maintenance.
 
-        Otherwise note this run's switchovers in a journal beside the history file, if one is configured. Do nothing in
-        check mode.
+        Otherwise note this run's switchovers in a journal beside the history file, if one is configured. If the
+        window ``can_resume``, also prepare its summary for a run that is cut short. Do nothing in check mode.
         """
         if self.guard.get("check_mode"):
             return {}
         if "state" in self._task.args:
             failure = self.store_state(self._task.args["state"])
             return {"failed": True, "msg": failure} if failure else {"changed": True}
+        if self.description.get("can_resume"):
+            self.leave_summary(self.description)
         if self.history:
             self._store_pending()
         return {}

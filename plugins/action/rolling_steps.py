@@ -20,6 +20,7 @@ GUARD = "__rolling_guard"
 TASK_FAILURES = "__rolling_task_failures"
 ANSWERS = "__rolling_answers"
 _HOOK_OPTION_BY_PRECEDING_STEP = {"check": "before_tasks", "verify": "after_tasks"}
+_KEPT_RESULT_KEYS = ("stop", "left", "is_hook_due", "goes_on", "seen", "end")
 _FORWARDED_RESULT_KEYS = ("warnings", "deprecations", "diff")
 _DROPPED_RESULT_KEYS = (*_FORWARDED_RESULT_KEYS, "exception", "ansible_facts")
 
@@ -34,13 +35,17 @@ class ActionModule(WindowAction):
     _VALID_ARGS = frozenset({"window", "batch", "steps"})
     _requires_connection = True
     _module_warnings_and_diff: dict[str, Any]
+    _has_run_a_module = False
 
     def work(self) -> dict[str, Any]:
         """Run the requested maintenance steps until one fails, or until the role has to run tasks on the hosts.
 
         Those tasks are the user's own, or the backups and restores of redis.conf listed in the result's ``calls``.
-        ``left`` in the result lists the remaining steps.
+        ``left`` in the result lists the remaining steps. Without any steps, the task is skipped and keeps the last result.
         """
+        if not self._task.args["steps"]:
+            earlier = self.variables[PREVIOUS_RESULT]
+            return {**{key: earlier[key] for key in _KEPT_RESULT_KEYS}, "calls": [], "skipped": True}
         wanted, self._module_warnings_and_diff = list(self._task.args["steps"]), {}
         batch, guard = self._task.args["batch"], self.variables[GUARD]
         seen = self._batch_fields(batch, is_first="copy_to_finish" in wanted)
@@ -49,7 +54,7 @@ class ActionModule(WindowAction):
             guard["options"],
             guard["move"],
             self._run_module,
-            self._save_state,
+            self.store_state,
             self.terminal.show_lines,
             _utc_timestamp,
         )
@@ -61,14 +66,20 @@ class ActionModule(WindowAction):
                 step = wanted.pop(0)
                 steps.run(step)
                 is_hook_due = self._has_hook_after(step)
+                if wanted and steps.may_change_servers(wanted[0]):
+                    break
         except StopError as error:
             stop = str(error)
             steps.run("put_back")
+        # This task must not fail, but its "ok" would say that the steps have succeeded.
+        if stop and self._has_run_a_module:
+            self.terminal.show_lines(["The run cannot go on. The reason follows below."])
         end = steps.stopped_result() if stop else {}
         results = {key: value for key, value in seen.items() if key not in batch}
         results["has_called"] = bool(steps.calls)
         due = {"stop": stop, "left": wanted, "calls": steps.calls, "is_hook_due": is_hook_due}
-        return {**self._module_warnings_and_diff, **due, "goes_on": any(due.values()), "seen": results, "end": end}
+        status = {"skipped": True} if stop and not self._has_run_a_module else self._module_warnings_and_diff
+        return {**status, **due, "goes_on": any(due.values()), "seen": results, "end": end}
 
     def _batch_fields(self, batch: Mapping[str, Any], is_first: bool) -> dict[str, Any]:
         """Collect what is known about the hosts under maintenance, as the fields of a ``Batch``.
@@ -94,13 +105,9 @@ class ActionModule(WindowAction):
             guard["options"][_HOOK_OPTION_BY_PRECEDING_STEP[step]] for guard in guards
         )
 
-    def _save_state(self, state: Mapping[str, Any]) -> str:
-        self._module_warnings_and_diff["changed"] = True
-        return self.store_state(state)
-
     def _run_module(self, name: str, arguments: Mapping[str, Any]) -> dict[str, Any]:
         """Run a module through its own action plugin, which chooses the delegate and shows the progress."""
-        task = self._task.copy()
+        self._has_run_a_module, task = True, self._task.copy()
         task.action, task.args = f"redis_ha.sentinel.{name}", {**self.connection_options, **arguments}
         action = self._shared_loader_obj.action_loader.get(
             task.action,

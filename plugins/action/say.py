@@ -11,6 +11,7 @@ from ansible.plugins.action import ActionBase
 from ansible.release import __version__
 
 from ..module_utils._input.secrets import printable
+from ..plugin_utils._action import last_words
 from ..plugin_utils._action.terminal import Terminal
 from ..plugin_utils._common.display import quiet
 from ..plugin_utils._common.results import DEFERRED
@@ -31,6 +32,7 @@ class ActionModule(ActionBase):
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
         lines = [printable(str(line)) for line in self._task.args.get("lines") or ()]
+        last_words.withdraw(lines)
         failure = printable(str(self._task.args.get("failure") or ""))
         if failure and self._task.args.get("defer_remedy"):
             failure = DEFERRED

@@ -18,7 +18,8 @@ extends_documentation_fragment:
   - redis_ha.sentinel.attributes
 description:
   - Serves the role P(redis_ha.sentinel.rolling#role). Runs the modules of each step, and writes the state file.
-  - Ends early if a step fails, or if a hook or a call on a host is due. The role does not run it in check mode.
+  - Ends early if a step fails, if a hook or a call on a host is due, or before a step that may change the servers.
+  - The role does not run it in check mode.
 options:
   window:
     description:
@@ -32,14 +33,14 @@ options:
     required: true
   steps:
     description:
-      - The steps to run, in this order.
+      - The steps to run, in this order. Without any, the task is skipped and keeps the previous result.
     type: list
     elements: str
     required: true
 """
 
 EXAMPLES = r"""
-- name: Move every master away
+- name: Check that the deployment can do without the host
   redis_ha.sentinel.rolling_steps:
     window: "{{ window }}"
     batch: "{{ batch }}"

@@ -25,7 +25,9 @@ from .._guard.entry import runs_freely
 from .._guard.inventory import Inventory
 from .._guard.variables import evaluate
 from .._terminal.host_names import HostNames
+from . import last_words
 
+CUT_SHORT = "Ansible has ended the run before its last task. This is where it stands:"
 MAX_NAMED_HOSTS = 500
 """The most inventory hosts whose addresses are looked up. Each lookup builds the host's variables."""
 
@@ -84,5 +86,12 @@ class Terminal:
     def show_lines(self, lines: Sequence[str]) -> None:
         """Print the summary of a task. If several hosts run it, the name of the host comes first."""
         if lines:
-            heading = [] if self._is_alone else [f"{self._variables['inventory_hostname']}:"]
-            self.show("\n".join([*heading, *lines]))
+            self.show("\n".join(self._with_heading(lines)))
+
+    def show_at_exit(self, key: Sequence[str], lines: Sequence[str]) -> None:
+        """Print the summary of a run when Ansible exits, unless a later task withdraws its ``key``."""
+        if not self._task.no_log:
+            last_words.leave(key, "\n".join(self.names.in_lines(self._with_heading([CUT_SHORT, *lines]))))
+
+    def _with_heading(self, lines: Sequence[str]) -> list[str]:
+        return list(lines) if self._is_alone else [f"{self._variables['inventory_hostname']}:", *lines]

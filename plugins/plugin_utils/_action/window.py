@@ -29,8 +29,9 @@ from .._guard.resolver import resolver_of
 from .._guard.variables import Variables, evaluate
 from .._records.move import Move, read_move
 from .._roles import history_file
-from .._roles.commands import Invocation, failback
+from .._roles.commands import Invocation, failback, failback_answers, resume
 from .._roles.history import Author, record
+from .._roles.window import judge, labelled, read_window, verdict_lines
 from .invocation import InvocationReader, failback_options, render_or_warn
 from .terminal import Terminal
 
@@ -134,6 +135,39 @@ class WindowAction(ActionBase):
             return ""
         return self.command(lambda run: failback(moves, run, has_one_master))
 
+    def failback_line(self, moves: Sequence[Move], has_one_master: bool, command: str) -> str:
+        """Return the failback ``command``. In AWX, where users have no shell, return the answers for a survey."""
+        if not (command and self.awx_variable("job_id")):
+            return command
+        return self.command(lambda run: failback_answers(moves, run, has_one_master))
+
+    @property
+    def withheld_note(self) -> str:
+        """The sentence that names what the printed commands leave out; empty if they are complete."""
+        names = ", ".join(self.invocation.withheld)
+        return names and f"Add these to the command, which omits them as possible secrets: {names}"
+
+    @property
+    def summary_key(self) -> tuple[str, str]:
+        """What identifies the summary of this run, also from one play to the next."""
+        return self.author.role, self.author.deployment
+
+    def leave_summary(self, description: Result) -> None:
+        """Prepare the summary, the failback and the command to resume, in case the run ends before it can show them."""
+        state = description.get("state") or {}
+        window = read_window({**description, "failure": "The run was cut short."})
+        verdict = judge(replace(window, is_open_ended=window.is_open_ended or bool(state.get("pending"))))
+        moves = () if window.is_one_way else verdict.moves_to_fail_back
+        back, again = self.failback(moves, has_one_master=False), self.command(resume)
+        facts = [
+            ("outcome", " at ".join(filter(None, ["stopped", ", ".join(state.get("in_hand") or ())]))),
+            ("failback", self.failback_line(moves, False, back)),
+            ("resume", again or "Fix the error, and run the same job again."),
+            ("note", (back or again) and self.withheld_note),
+        ]
+        lines = [*verdict_lines(verdict), *(labelled(label, text) for label, text in facts if text)]
+        self.terminal.show_at_exit(self.summary_key, lines)
+
     def command(self, build: Callable[[Invocation], str]) -> str:
         """Call ``build`` to make a shell command for the operator to paste. If that fails, warn and return ""."""
         return render_or_warn(lambda: build(self.invocation), "", self._display)
@@ -161,6 +195,8 @@ class WindowAction(ActionBase):
         history is ignored here, because ``close_window`` tries again and reports it.
         """
         failure = self.write_state(state)
+        if not failure:
+            self.leave_summary({**self.description, "state": state})
         if self.history and not failure:
             moves = map(read_move, state.get("moves") or ())
             self.add_to_history((move, self.author, {}) for move in moves if move.id)

@@ -2,7 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Set replica-priority
+- name: >-
+    {{ 'Plan the change' if __cordon_guard.check_mode or __cordon_plan_only | default(false)
+       else 'Lift the cordon of the nodes' if __cordon_options.state == 'absent' else 'Cordon the nodes' }}
   redis_ha.sentinel.cordon:
     hosts: "{{ __cordon_options.hosts }}"
     state: "{{ __cordon_options.state }}"

@@ -13,7 +13,7 @@
   when: __failover_runs_a_last_hook
   ignore_errors: false
   block:
-    - name: Run failover_after_tasks or failover_failure_tasks
+    - name: Run failover_{{ __failover_last_hook }}
       ansible.builtin.include_tasks: "{{ __failover_hooks.files[__failover_last_hook] }}"
       vars:
         failover_python_interpreter: "{{ __failover_python }}"

@@ -87,6 +87,6 @@
     name: redis_ha.sentinel.report
     tasks_from: location
 
-- name: Run the last hook, and fail if the run has failed
+- name: Go on to any last hook or error message
   ansible.builtin.include_tasks: end.yml
   when: __failover_runs_a_last_hook or __window_end.failure | length > 0 or __failover_exports_plan

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Reset the Sentinels
+- name: "{{ 'Plan the change' if __forget_guard.check_mode or __forget_plan_only | default(false) else 'Make the Sentinels forget the servers' }}"
   redis_ha.sentinel.forget:
     servers: "{{ __forget_options.servers | default(omit, true) }}"
     dead_for: "{{ omit if __forget_options.dead_for in [none, ''] else __forget_options.dead_for }}"

@@ -75,6 +75,16 @@
         rewrite_config: "{{ __replace_host_options.rewrite_config }}"
       register: __replace_host_detached
 
+- name: Note how to resume if the old host is lost
+  redis_ha.sentinel.record_moves:
+    window: "{{ __replace_host_run | combine(__replace_host_outcome.window, __replace_host_so_far) }}"
+    results: "{{ __replace_host_outcome.window.results }}"
+  vars:
+    __replace_host_so_far: {summary: "{{ __replace_host_options.old }} is not replaced yet.", can_resume: true}
+  when:
+    - replace_host_plan.sentinel_runs
+    - __replace_host_options.stop_sentinel_tasks | length > 0
+
 - name: Stop the old Sentinel
   ansible.builtin.include_tasks: "{{ __replace_host_hook.files.stop_sentinel_tasks }}"
   when:

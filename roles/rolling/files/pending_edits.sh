@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 # Preserves pending edits in the nodes' redis.conf across a CONFIG REWRITE, which would restore the running values.
-#     pending_edits.sh [--python PATH] [--service NAME]... [--package NAME]... look|copy|put_back [FILE PID MASTER]...
+#     pending_edits.sh [--python PATH] [--service NAME]... [--package NAME]... look|copy|put_back|set_role [FILE PID MASTER]...
 # With the options, the plan asks in the same call for what the maintenance needs. Those answers begin with "host".
 # FILE and PID are as the node reports them. MASTER is "HOST PORT", or empty for the role that the node has saved.
 # The script never prints a value from a file. It is a shell script because the host may have no Python.
@@ -156,6 +156,6 @@ shift
 while [ $# -ge 3 ]; do
     file=$1 pid=$2 master=$3 copy=$1.redis_ha_copy earlier=$1.redis_ha_earlier new=$1.redis_ha_new
     shift 3
-    case $action in look) look ;; copy) copy ;; put_back) put_back ;; esac
+    case $action in look) look ;; copy) copy ;; put_back) put_back ;; set_role) copy; put_back ;; esac
 done
 exit $status

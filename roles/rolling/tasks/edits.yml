@@ -3,13 +3,13 @@
 
 ---
 # This task never fails, and the role evaluates its results. A host whose files are inaccessible is still maintained.
-- name: Keep the pending edits
+- name: "{{ __rolling_edit_names[__rolling_action] }}"
   ansible.builtin.script:
     cmd: pending_edits.sh {{ item.arguments }}
     executable: /bin/sh # Ansible's temporary folder may be mounted noexec.
   loop: "{{ __rolling_calls }}"
   loop_control:
-    label: "{{ item.action }}"
+    label: "{{ item.files | default(item.host, true) }}"
   delegate_to: "{{ item.host | default('localhost') }}"
   vars:
     # A delegated task keeps its own inventory_hostname. An address that is made from it would lead to another host.

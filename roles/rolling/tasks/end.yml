@@ -11,30 +11,16 @@
     __redis_ha_began_s: "{{ __rolling_start.began_s | default(__rolling_guard.began_s | default(0)) }}"
   register: __rolling_guard
 
-- name: Reset the results
-  ansible.builtin.set_fact:
-    __rolling_intent: {}
-    __rolling_finished: {}
-    __rolling_failure: {}
-
 - name: Finish the maintenance
   ignore_errors: false
   ignore_unreachable: false
   when: not __rolling_guard.check_mode
   block:
-    - name: Fail if some hosts were not maintained
-      ansible.builtin.fail:
-        msg: >-
-          Done: {{ __rolling_ended.done | join(', ') or 'none' }}. Left: {{ __rolling_left | join(', ') }}. The play did not finish the remaining hosts,
-          perhaps because --limit leaves them out.
-          Rerun without --limit to resume. To maintain some hosts only, name them in rolling_hosts.
-      when: __rolling_left | length > 0
-      vars:
-        __rolling_left: "{{ __rolling_ended.hosts | difference(__rolling_ended.done) }}"
-
+    # The file fails first if hosts are left.
     - name: Move the masters back
       ansible.builtin.include_tasks: give_back.yml
-      when: __rolling_options.give_back
+      when: __rolling_options.give_back or __rolling_left | length > 0
+      register: __rolling_last_steps
   rescue:
     - name: Save the error
       redis_ha.sentinel.keep:
@@ -56,5 +42,5 @@
       state: "{{ rolling_plan.state | default({}) if __rolling_guard.check_mode else __rolling_ended }}"
       summary: "{{ rolling_plan.summary | default('') if __rolling_guard.check_mode else '' }}"
       stores_state: true
-      failure: "{{ __rolling_failure }}"
+      failure: "{{ __rolling_end_failure }}"
       artifact: "{{ false if __rolling_guard.check_mode else rolling_result }}"

@@ -2,6 +2,20 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+- name: Reset the results
+  ansible.builtin.set_fact:
+    __rolling_intent: {}
+    __rolling_finished: {}
+    __rolling_failure: {}
+
+- name: Fail if some hosts were not maintained
+  ansible.builtin.fail:
+    msg: >-
+      Done: {{ __rolling_progress.done | join(', ') or 'none' }}. Left: {{ __rolling_left | join(', ') }}. The play did not finish the remaining hosts,
+      perhaps because --limit leaves them out.
+      Rerun without --limit to resume. To maintain some hosts only, name them in rolling_hosts.
+  when: __rolling_left | length > 0
+
 - name: Move the masters back, and record the moves
   module_defaults:
     group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
@@ -16,6 +30,7 @@
       ansible.builtin.include_tasks: give_back_edits.yml
       vars:
         __rolling_calls: "{{ __rolling_give_back['copy'] }}"
+        __rolling_action: copy
 
     # An earlier run was interrupted while it moved these masters. A move that is half done may have left no master that
     # takes writes.
@@ -81,4 +96,5 @@
       ansible.builtin.include_tasks: give_back_edits.yml
       vars:
         __rolling_calls: "{{ __rolling_give_back.put_back }}"
+        __rolling_action: put_back
       when: __rolling_topology.masters is defined

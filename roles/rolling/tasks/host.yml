@@ -18,7 +18,7 @@
   module_defaults:
     group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
   block:
-    - name: Move every master away
+    - name: Check that the deployment can do without the host
       redis_ha.sentinel.rolling_steps:
         window: "{{ __rolling_run }}"
         batch: "{{ __rolling_batch }}"
@@ -28,16 +28,28 @@
       run_once: true
       register: __rolling_visit
 
-    - name: Stop after a failure, keep edits, or run rolling_before_tasks
-      ansible.builtin.include_tasks: between_steps.yml
+    - name: Copy the nodes' files, or write their roles
+      ansible.builtin.import_tasks: edits.yml
       vars:
-        __rolling_stage: before
-      when: __rolling_visit.goes_on
+        __rolling_calls: "{{ __rolling_visit.calls }}"
+        __rolling_action: copy_or_set_role
+      run_once: true
 
-    - name: Run rolling_maintenance_tasks
-      ansible.builtin.import_tasks: hook.yml
+    # A stop or a hook comes first. The action then skips itself, because "when" would lose the registered result.
+    - name: "{{ __rolling_step_names.drain }}"
+      redis_ha.sentinel.rolling_steps:
+        window: "{{ __rolling_run }}"
+        batch: "{{ __rolling_batch }}"
+        steps: "{{ [] if __rolling_visit.stop or __rolling_visit.is_hook_due else __rolling_visit.left }}"
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+      become: false
+      run_once: true
+      register: __rolling_visit
+
+    - name: Run rolling_before_tasks, the remaining steps, and then rolling_maintenance_tasks
+      ansible.builtin.import_tasks: next.yml
       vars:
-        __rolling_stage: maintenance
+        __rolling_phase: before
 
     - name: Wait until every server is back, and run the post-check
       redis_ha.sentinel.rolling_steps:
@@ -49,11 +61,10 @@
       run_once: true
       register: __rolling_visit
 
-    - name: Stop after a failure, keep edits, or run rolling_after_tasks
-      ansible.builtin.include_tasks: between_steps.yml
+    - name: Run rolling_after_tasks, and the remaining steps
+      ansible.builtin.import_tasks: next.yml
       vars:
-        __rolling_stage: after
-      when: __rolling_visit.goes_on
+        __rolling_phase: after
   rescue:
     - name: Save the error
       redis_ha.sentinel.keep:
@@ -80,7 +91,7 @@
       ansible.builtin.import_role:
         name: redis_ha.sentinel.window
 
-    - name: Run rolling_failure_tasks
+    - name: Go on to rolling_failure_tasks
       ansible.builtin.include_tasks: hook.yml
       vars:
         __rolling_stage: failure

@@ -11,10 +11,6 @@
   register: __rolling_guard
   ignore_errors: false
 
-- name: Open the maintenance window
-  ansible.builtin.import_role:
-    name: redis_ha.sentinel.window
-
 - name: Plan the maintenance
   # Overrides the play's setting. Otherwise the maintenance would start even though its plan was refused.
   ignore_errors: false
@@ -62,6 +58,7 @@
       ansible.builtin.import_tasks: edits.yml
       vars:
         __rolling_calls: "{{ (__rolling_asked | redis_ha.sentinel.decide('rolling_plan')).calls }}"
+        __rolling_action: look
 
     - name: Save the plan
       redis_ha.sentinel.keep:
@@ -75,13 +72,7 @@
         defer_remedy: true
 
     - name: Get the plan approved
-      ansible.builtin.include_role:
-        name: redis_ha.sentinel.window
-        tasks_from: approve
-      vars:
-        __window: "{{ __rolling_run }}"
-        __window_has_work: true
-        __window_plans_again: false
+      ansible.builtin.include_tasks: approval.yml
       when: __rolling_guard.approval.is_needed
 
     - name: Record the start of the maintenance

@@ -2,7 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Reboot the host
-  ansible.builtin.reboot:
-    reboot_timeout: "{{ rolling_reboot_timeout | int }}"
-  become: true
+- name: Maintain the host with a reboot
+  block:
+    - name: Reboot the host
+      ansible.builtin.reboot:
+        reboot_timeout: "{{ rolling_reboot_timeout | int }}"
+      become: true
+  rescue:
+    - name: Save the error
+      ansible.builtin.import_tasks: task_failure.yml

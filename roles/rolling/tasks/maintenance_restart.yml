@@ -2,9 +2,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Restart the services
-  ansible.builtin.service:
-    name: "{{ item }}"
-    state: restarted
-  become: true
-  loop: "{{ rolling_services | redis_ha.sentinel.name_list | reject('in', __rolling_start.skipped_services) | list }}"
+- name: Maintain the host with a restart
+  block:
+    - name: Restart the services
+      ansible.builtin.service:
+        name: "{{ item }}"
+        state: restarted
+      become: true
+      loop: "{{ rolling_services | redis_ha.sentinel.name_list | reject('in', __rolling_start.skipped_services) | list }}"
+  rescue:
+    - name: Save the error
+      ansible.builtin.import_tasks: task_failure.yml

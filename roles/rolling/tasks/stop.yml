@@ -2,7 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Fail if the previous step failed
+- name: Put the nodes' files back, also after a failure
+  ansible.builtin.import_tasks: due_edits.yml
+
+- name: Fail with the reason for the stop
   ansible.builtin.fail:
     msg: "{{ __rolling_visit.stop }}"
-  when: __rolling_visit.stop | length > 0

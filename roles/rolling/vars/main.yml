@@ -62,6 +62,34 @@ __rolling_batch:
   began_s: "{{ __rolling_start.began_s }}"
   edits: "{{ __rolling_start.edits }}"
   blocked_before: "{{ __rolling_start.blocked_before }}"
+# What is due after the latest steps. Before ansible-core 2.19, an import below next.yml evaluates this without the host's
+# variables, so each of them has a default.
+__rolling_next: >-
+  {{ 'stop' if __rolling_visit.stop | default('')
+     else 'due_hook' if __rolling_visit.is_hook_due | default(false)
+     else 'between_steps' if __rolling_visit.goes_on | default(true)
+     else 'maintenance' if __rolling_phase == 'before' else 'nothing' }}
+__rolling_next_file: "{{ __rolling_maintenance_file if __rolling_next == 'maintenance' else __rolling_next ~ '.yml' }}"
+__rolling_maintenance_file: >-
+  {{ __rolling_hooks.files.maintenance_tasks if __rolling_options.maintenance_tasks in ['restart', 'reboot', 'upgrade'] else 'hook.yml' }}
+
+# The names of the tasks that serve several steps. Ansible keeps a task's first name for all batches, unless the task is
+# included anew. So only included tasks have a name that depends on the host.
+__rolling_step_names:
+  finish: Finish any switchover of the interrupted run
+  check: Check that the deployment can do without the host
+  copy_to_drain: Find the configuration files to copy
+  drain: "{{ 'Cordon the host, and move any master off it' if __rolling_options.cordon | default(false) else 'Move any master off the host' }}"
+  wait_for_aof: Wait for any append-only file that is being rewritten
+  check_takeover: Check that the host's replicas can take over
+  uncordon: Lift the cordon of the host
+  release: Record the host as done
+__rolling_edit_names:
+  look: Look at each host and its redis.conf
+  copy: Copy redis.conf, because saving a role would erase pending edits
+  put_back: Restore redis.conf from its copy, with the node's new role
+  copy_or_set_role: Copy redis.conf before a switchover, or else make sure that it names the master
+  set_role: Make sure that redis.conf names the master
 # The result if a task outside the maintenance steps has failed.
 __rolling_unknown_end: {state: {}, done: [], left: [], stage: "", msg: ""}
 
@@ -77,7 +105,10 @@ __rolling_seen_at_the_end:
   answers: "{{ __rolling_answers }}"
   moved: "{{ move_back_result | default({}) }}"
 __rolling_give_back: "{{ __rolling_seen_at_the_end | redis_ha.sentinel.decide('rolling_give_back') }}"
-__rolling_ended: "{{ __rolling_state | redis_ha.sentinel.decide('rolling_end', __rolling_now, __rolling_failure | length > 0) }}"
+__rolling_ended: "{{ __rolling_state | redis_ha.sentinel.decide('rolling_end', __rolling_now, __rolling_end_failure | length > 0) }}"
+__rolling_end_failure: "{{ {} if __rolling_last_steps is skipped else __rolling_failure }}"
+__rolling_progress: "{{ __rolling_state | redis_ha.sentinel.decide('rolling_end', __rolling_now) }}"
+__rolling_left: "{{ __rolling_progress.hosts | difference(__rolling_progress.done) }}"
 
 # The option "window" of the actions record_moves and close_window.
 __rolling_run:

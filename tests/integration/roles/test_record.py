@@ -208,11 +208,18 @@ def test_a_rolling_maintenance_that_was_killed_with_the_second_host_down_resumes
 @pytest.mark.parametrize(
     ("kills", "repeated"),
     [
-        ([("Pass the host order to the next play", 1), ("Move every master away", 2), ("before cordon", 1)], 0),
+        (
+            [
+                ("Pass the host order to the next play", 1),
+                ("Check that the deployment can do without", 2),
+                ("before cordon", 1),
+            ],
+            0,
+        ),
         ([("before drain", 2)], 0),
         (
             [
-                *(("after drain", 2), ("Include the task file", 1), ("after wait_for_servers", 1)),
+                *(("after drain", 2), ("Run rolling_maintenance_tasks", 1), ("after wait_for_servers", 1)),
                 *(("before cordon", 2), ("after cordon", 2)),
             ],
             3,

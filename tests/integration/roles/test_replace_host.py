@@ -250,3 +250,19 @@ def test_a_master_that_comes_to_the_old_host_during_the_prompt_is_not_moved(depl
         move_to(OLD)
     assert (run.status, f"move jobs from {OLD}" in run.after) == (2, True), run.after
     assert {node.command("ROLE")[0] for node in new.values()} == {"master"}, "no new server was attached"
+
+
+@pytest.mark.timeout(900)
+def test_summary_is_shown_if_the_old_host_is_lost_while_its_sentinel_is_stopped(
+    deployment, spares, workspace, tmp_path
+):
+    new = {name: spares.node(NEW) for name in NAMES}
+    spares.sentinel(NEW)
+    ssh, hook = tmp_path / "ssh", tmp_path / "stop.yml"
+    ssh.write_text("#!/bin/sh\nexit 255\n")
+    ssh.chmod(0o700)
+    hook.write_text(f"- raw: 'true'\n  vars: {{ansible_connection: ssh, ansible_ssh_executable: {ssh}}}\n")
+    run = workspace.run("replace_host.yml", {**words(deployment, new), "replace_host_stop_sentinel_tasks": str(hook)})
+    summary = run.stdout.partition("Ansible has ended the run before its last task.")[2]
+    assert f"{OLD} is not replaced yet. 2 moves." in summary, run.stdout
+    assert ("resume " in summary, "failback " in summary) == (True, False), "the old nodes are detached"

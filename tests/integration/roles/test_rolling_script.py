@@ -113,8 +113,7 @@ def test_config_restored_after_switchover_differs_only_in_replicaof(pair: tuple[
 def test_templated_config_without_replicaof_gets_current_master(pair: tuple[Process, Process]) -> None:
     master, replica = pair
     replica.config_path.write_text(replica.config_path.read_text().replace("replicaof", "# replicaof"))
-    call("copy", replica)
-    assert call("put_back", replica, f"{master.host} {master.port}") == "written FILE"
+    assert call("set_role", replica, f"{master.host} {master.port}") == "written FILE"
     assert restarted(replica) == (100, master.port)
 
 

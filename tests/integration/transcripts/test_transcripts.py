@@ -12,19 +12,13 @@ import re
 from contextlib import ExitStack
 
 import pytest
-from syrupy.extensions.single_file import SingleFileSnapshotExtension, WriteMode
 
 from lab.runners.playbooks import Workspace
-from lab.transcripts.screen import last_error, transcript
+from lab.transcripts.screen import TextFile, last_error, transcript
 from lab.transcripts.situations import CAUSES, SITUATIONS
 
 # One process runs the whole file. With the longest limit it starts first, and does not end long after the others.
 pytestmark = [pytest.mark.ci, pytest.mark.timeout(3600)]
-
-
-class TextFile(SingleFileSnapshotExtension):
-    _write_mode = WriteMode.TEXT
-    file_extension = "txt"
 
 
 class Sites(ExitStack):

@@ -8,15 +8,17 @@ from __future__ import annotations
 import json
 import re
 
+from syrupy.extensions.single_file import SingleFileSnapshotExtension, WriteMode
+
 _OF_ANSIBLE = (
     # From 2.19 on, Ansible prints each failure twice. The transcript has the copy that all versions print.
     r"\[ERROR\]: Task failed(.*\n)+?(?=fatal: |failed: |\S+ \| FAILED)",
     r"\[WARNING\]: (No inventory was parsed|provided hosts list is empty).*\n",
-    r"(PLAY|TASK|NO MORE HOSTS) .*\n",
-    r"(ok|changed|skipping|included): .*\n",
+    r"(PLAY RECAP|NO MORE HOSTS) .*\n",
     r"\S+ +: ok=\d+ .*\n",
     r" *\n",
 )
+_OF_TASKS = (r"(PLAY|TASK) .*\n", r"(ok|changed|skipping|included): .*\n")
 _PROGRESS = r" +\d+\.\d+ s  .*\n"
 """Live progress. Which of these lines appear depends on how long a step takes."""
 _IF_BUSY = (
@@ -41,6 +43,13 @@ _VARYING = (
 )
 
 
+class TextFile(SingleFileSnapshotExtension):
+    """Keeps each transcript in a file of its own."""
+
+    _write_mode = WriteMode.TEXT
+    file_extension = "txt"
+
+
 def _failure(line: re.Match[str]) -> str:
     """Show the JSON of a failed task with real line breaks."""
     result = json.loads(line[1])
@@ -54,10 +63,20 @@ def last_error(output: str) -> str:
     return str(result["msg"])
 
 
-def transcript(command: str, status: int, output: str) -> str:
-    """The command, all that the collection has printed, and the exit status."""
-    for pattern in (*_OF_ANSIBLE, _PROGRESS, *_IF_BUSY):
+def _steady_tasks(output: str) -> str:
+    """Shorten the banners and paths, and sort the hosts that run a task at the same time."""
+    output = re.sub(r"^(PLAY|TASK) \[(?:redis_ha\S+ : )?(.*)\] \*+$", r"\1 \2", output, flags=re.MULTILINE)
+    output = re.sub(r"^included: \S+/", "included: ", output, flags=re.MULTILINE)
+    return re.sub(
+        r"(^ok: \[\S+\]\n)+", lambda lines: "".join(sorted(lines[0].splitlines(True))), output, flags=re.MULTILINE
+    )
+
+
+def transcript(command: str, status: int, output: str, with_tasks: bool = False) -> str:
+    """The command, all that the collection has printed, and the exit status. `with_tasks` adds each task and how it ended."""
+    for pattern in (*_OF_ANSIBLE, *(() if with_tasks else _OF_TASKS), _PROGRESS, *_IF_BUSY):
         output = re.sub(f"^{pattern}", "", output, flags=re.MULTILINE)
+    output = _steady_tasks(output)
     output = re.sub(r"^fatal: \[.*?\]: FAILED! => (.*)", _failure, output, flags=re.MULTILINE)
     output = re.sub(_WRAPPED, lambda found: found[1] or " ", output, flags=re.MULTILINE)
     for pattern, replacement in _VARYING:

@@ -39,6 +39,7 @@ class Site:
     workspace: Workspace
     addresses: dict[str, str]
     environment: dict[str, str]
+    restarter: Restarter
 
     def type(self, command: str) -> tuple[int, str]:
         """Run a command that has the shown addresses. Return its exit status, and its output with those addresses."""
@@ -96,7 +97,7 @@ def _site(
         inventory, environment = managed_inventory(workspace.folder, deployment, restarter.url)
         inventory += f"redis_ha_sentinels={','.join(deployment.sentinel_addresses)}\n"
         (workspace.folder / "inventory").write_text(inventory)
-        yield Site(deployment, workspace, addresses, environment)
+        yield Site(deployment, workspace, addresses, environment, restarter)
 
 
 @contextmanager

@@ -81,7 +81,7 @@ def calls(
     On the hosts in ``with_role``, the script also writes each node's current replication role into its file.
 
     The script protects redis.conf edits that await a restart from CONFIG REWRITE. ``action`` is ``look`` (inspect the
-    files), ``copy`` (back them up) or ``put_back`` (restore them).
+    files), ``copy`` (back them up), ``put_back`` (restore them), or ``set_role`` (both, if nothing happens between).
     """
     words: dict[str, list[str]] = {}
     for node in nodes:
@@ -89,7 +89,10 @@ def calls(
             host, _colon, port = node.follows.rpartition(":")
             master = f"{host.strip('[]')} {port}" if host and node.host in with_role else ""
             words.setdefault(node.host, [action]).extend([node.config_file, str(node.process_id), master])
-    return [{"host": host, "action": action, "arguments": shlex.join(them)} for host, them in words.items()]
+    return [
+        {"host": host, "action": action, "arguments": shlex.join(them), "files": abridged(them[1::3])}
+        for host, them in words.items()
+    ]
 
 
 def failures(answers: Iterable[Answer]) -> str:

@@ -45,6 +45,7 @@ class Steps:
         show: Prints lines.
         now: The time in UTC.
         calls: The runs of pending_edits.sh, which backs up or restores redis.conf, that are due before the next step.
+        just_seen: The topology, if the check has read it in this task and nothing has run since.
     """
 
     seen: dict[str, Any]
@@ -55,6 +56,7 @@ class Steps:
     show: Callable[[list[str]], None]
     now: Callable[[], str]
     calls: list[dict[str, str]] = field(default_factory=list)
+    just_seen: Result | None = None
 
     def run(self, step: str) -> None:
         """Run one step, such as ``check``, ``drain`` or ``verify``, for the hosts under maintenance.
@@ -80,6 +82,12 @@ class Steps:
             "put_back_with_role": self._put_back_with_role,
             "release": self._mark_hosts_done,
         }[step]()
+
+    def may_change_servers(self, step: str) -> bool:
+        """Return whether ``step`` may move a master or change a cordon. It then begins a task, whose name says so."""
+        if step == "finish":
+            return bool(self._compute_batch_state()["finish"])
+        return step == "drain" or (step == "uncordon" and self._owns_cordon())
 
     def receive(self, results: Iterable[Result]) -> None:
         """Raise ``StopError`` if the ``results`` of pending_edits.sh show a failed backup or restore of redis.conf."""
@@ -118,6 +126,7 @@ class Steps:
         if USERS not in self.seen["waivers"]:
             self.seen["takeover"] = [self._run_health_check(name, "before") for name in step["master_names"]]
             step = self._batch_state_or_raise_if_failed()["step"]
+        self.just_seen = None if self.seen.get("takeover") else self.seen["topology"]
         self.show(step["lines"])
 
     def _wait_for_aof_after_drain(self) -> None:
@@ -164,10 +173,11 @@ class Steps:
         if self._batch_state_or_raise_if_failed()["step"]["touched"]:
             groups = self._copy(lambda group: group.nodes if group.master_on(batch) else group.on(batch))
             if not self.options["cordon"] and not any(group.master_on(batch) for group in groups):
-                # Nothing will rewrite these files. They only need their roles, so one task makes both calls.
-                copies = self.calls
-                self._put_back_with_role()
-                self.calls = [*copies, *self.calls]
+                # Nothing will rewrite these files. They only need their roles, which one call writes.
+                nodes = (node for group in groups for node in group.on(batch))
+                with_role = batch if self.options["rewrite_config"] else ()
+                self.calls = calls("set_role", nodes, self.seen["edits"].get("hosts") or (), with_role)
+                del self.seen["put_back"]
 
     def _copy_to_uncordon(self) -> None:
         if self._batch_state_or_raise_if_failed()["step"]["touched"] and self._owns_cordon():
@@ -202,7 +212,7 @@ class Steps:
         self._put_back()
 
     def _read_groups_anew(self) -> list[MasterGroup]:
-        topology = parse(Topology, self.run_module("topology_info", {}))
+        topology, self.just_seen = parse(Topology, self.just_seen or self.run_module("topology_info", {})), None
         self._stop_for_edits("" if "masters" in topology.raw else topology.reason)
         return self._groups_of(topology)
 

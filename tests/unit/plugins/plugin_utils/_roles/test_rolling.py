@@ -1149,7 +1149,7 @@ def test_plan_names_files_that_the_server_may_not_replace() -> None:
 
 
 def test_plan_checks_selected_hosts_and_reports_where_pending_config_edits_are_kept() -> None:
-    look = {"action": "look", "arguments": "look '/etc/my redis.conf' 7 ''"}
+    look = {"action": "look", "arguments": "look '/etc/my redis.conf' 7 ''", "files": "/etc/my redis.conf"}
     assert plan(asked(with_files(), wanted="redis-2"))["calls"] == [{"host": "redis-2", **look}]
     answers = [
         answer("redis-1", "kept 1 /a\r\noverridden hz /a\r\nunreachable /b\r\n"),
@@ -1195,16 +1195,27 @@ def test_resumed_restart_repeats_finished_host_whose_config_has_changed(
     assert ("redis-2: is maintained again, because its configuration has changed" in resumed["lines"]) == is_repeated
 
 
-def test_config_backup_and_role_update_share_one_task_without_drain_or_cordon() -> None:
+def test_config_backup_and_role_update_share_one_call_without_drain_or_cordon() -> None:
     steps = steps_with_files("redis-2")
     steps.options = {**steps.options, "cordon": False}
     steps.run("copy_to_drain")
-    assert [(it["action"], it["arguments"].endswith("6379'")) for it in steps.calls] == [
-        ("copy", False),
-        ("put_back", True),
-    ]
+    assert [(it["action"], it["arguments"].endswith("6379'")) for it in steps.calls] == [("set_role", True)]
     steps.run("put_back_with_role")
     assert steps.calls == []
+
+
+@pytest.mark.parametrize(
+    ("host", "is_new_task", "reads"), [("redis-2", False, 1), ("redis-2", True, 2), ("redis-1", False, 2)]
+)
+def test_topology_is_read_again_only_if_something_ran_since_the_check(host: str, is_new_task: bool, reads: int) -> None:
+    steps, modules = steps_with_files(host), []
+    steps.options = {**steps.options, "cordon": False, "max_lag_bytes": 5, "min_sentinels": 0}
+    steps.run_module = lambda name, _arguments: modules.append(name) or {"masters": with_files(), "checks": []}
+    steps.run("check")
+    if is_new_task:
+        steps = Steps(steps.seen, steps.options, {}, steps.run_module, steps.store, print, steps.now)
+    steps.run("copy_to_drain")
+    assert modules.count("topology_info") == reads
 
 
 def test_headline_warns_of_node_that_restarted_as_second_master() -> None:

@@ -1,0 +1,95 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whole maintenances as their operator sees them: to the end, to a failure, and cut short by Ansible."""
+
+from __future__ import annotations
+
+import json
+import re
+
+import pytest
+
+from lab.runners.playbooks import Workspace
+from lab.transcripts import sites
+from lab.transcripts.screen import TextFile, transcript
+from lab.transcripts.situations import FAILOVER, LOGIN, ROLLING
+
+pytestmark = pytest.mark.timeout(1200)
+
+LINES_OF_1_6_0 = 246
+"""What that release prints for the green run below, without the lines that only a slow task prints."""
+CUT_SHORT = "Ansible has ended the run before its last task."
+MOVED = "192.0.2.21:6379 (redis-1) -> 192.0.2.22:6379 (redis-2)"
+
+
+@pytest.fixture
+def site():
+    with Workspace() as workspace, sites.healthy(workspace) as running:
+        ssh = workspace.folder / "ssh"
+        ssh.write_text("#!/bin/sh\necho No route to host >&2\nexit 255\n")
+        ssh.chmod(0o700)
+        lost = {"raw": "true", "vars": {"ansible_connection": "ssh", "ansible_ssh_executable": str(ssh)}}
+        write_tasks(running, "work.yml", lost)
+        yield running
+
+
+def write_tasks(site, name, *tasks):
+    (site.workspace.folder / name).write_text(json.dumps(tasks))
+
+
+def printed(label, output):
+    (text,) = re.findall(rf"^{label} +(.*)$", output, re.MULTILINE)
+    return text
+
+
+def test_green_rolling_maintenance(site, snapshot):
+    command = f"{LOGIN} {ROLLING}"
+    status, output = site.type(command)
+    assert transcript(command, status, output, with_tasks=True) == snapshot(extension_class=TextFile)
+    progress = re.findall(r"^ +\d+\.\d s  ", output, re.MULTILINE)
+    assert len(output.splitlines()) - len(progress[3:]) <= 0.8 * LINES_OF_1_6_0
+
+
+def test_failed_rolling_maintenance(site, snapshot):
+    site.restarter.refuses.add(site.deployment.master().host)
+    command = f"{LOGIN} {ROLLING}"
+    assert transcript(command, *site.type(command), with_tasks=True) == snapshot(extension_class=TextFile)
+
+
+def test_rolling_maintenance_that_is_cut_short_shows_commands_that_work(site):
+    old = site.deployment.master()
+    status, lost = site.type(f"{LOGIN} {ROLLING.replace('restart', 'work.yml')} -e rolling_hosts=redis-1")
+    assert (status, "UNREACHABLE" in lost) == (4, True), lost
+
+    # The plan cannot know which file this includes.
+    write_tasks(
+        site, "work.yml", {"set_fact": {"name_at_run_time": "play"}}, {"include_tasks": "{{ name_at_run_time }}.yml"}
+    )
+    write_tasks(site, "play.yml", {"hosts": "all", "tasks": []})
+    status, rejected = site.type(f"{LOGIN} {printed('resume', lost)}")
+    assert (status, "conflicting action statements" in rejected) == (4, True), rejected
+
+    for output in (lost, rejected):
+        summary = output.partition(CUT_SHORT)[2]
+        assert MOVED in summary, output
+        assert "0 of 1 hosts are done. 1 move. No acknowledged write was lost." in summary
+        assert printed("outcome", summary) == "stopped at redis-1"
+        assert sites.PASSWORD not in output
+
+    write_tasks(site, "play.yml", {"debug": {}})
+    status, done = site.type(f"{LOGIN} {printed('resume', rejected)}")
+    assert (status, "Every host is done: redis-1. 1 move." in done, CUT_SHORT in done) == (0, True, False), done
+    status, back = site.type(f"{LOGIN} {printed('failback', lost)}")
+    assert (status, site.deployment.master()) == (0, old), back
+
+
+def test_failover_shows_its_summary_once_even_if_the_last_hook_loses_its_host(site):
+    old = site.deployment.master()
+    status, lost = site.type(f"{LOGIN} {FAILOVER} -e failover_after_tasks=work.yml")
+    assert (status, CUT_SHORT in lost) == (4, True), lost
+    write_tasks(site, "work.yml", {"debug": {}})
+    site.deployment.wait_ready()
+    status, back = site.type(f"{LOGIN} {printed('failback', lost)}")
+    assert (status, site.deployment.master(), CUT_SHORT in back) == (0, old, False), back
+    assert ("Run failover_after_tasks" in back, bool(printed("failback", back))) == (True, True)
