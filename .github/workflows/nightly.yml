@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# Runs every part of tests/tools/parts.py, each night and before a tag is published.
+# Runs every test, the version matrix and the seeded campaigns, each night and before a tag is published.
 # The container is privileged because the tests start a Docker engine in namespaces of its own.
 ---
 name: Nightly
@@ -13,76 +13,24 @@ on:
 permissions:
   contents: read
 jobs:
-  part:
+  test:
     strategy:
       fail-fast: false
       matrix:
-        part:
-          - linters
-          - unit
+        target:
+          - test-all
           - mutants
-          - timed
-          - switchover
-          - recover-outages
-          - recover
-          - checks
-          - modules
-          - rolling-edits
-          - rolling
-          - own-plays
-          - variables
-          - playbooks
-          - roles
-          - awx-setup
-          - commands
-          - pages
-          - releases
-          - lab
-          - scenario-default
-          - scenario-site
-          - scenario-examples
-          - scenarios-faults
-          - scenarios-hosts
-          - scenarios-set-ups
-          - servers
           - slow
-          - chaos-1
-          - chaos-2
-          - killed
-          - outages-1
-          - outages-2
-          - outages-3
-          - versions-3.11-2.14
-          - versions-3.11-2.16
-          - versions-3.11-2.17
-          - versions-3.11-2.18
-          - versions-3.11-2.19
-          - versions-3.12-2.20
-          - versions-3.12-2.21
-          - versions-3.13-2.20
-          - versions-3.13-2.21
-          - versions-3.13-2.22
-          - versions-3.14-2.20
-          - versions-3.14-2.21
-          - versions-3.14-2.22
-          - versions-3.11-2.16-rolling-edits
-          - versions-3.11-2.16-rolling
-          - versions-3.11-2.16-own-plays
-          - versions-3.11-2.16-variables
-          - versions-3.11-2.16-playbooks
-          - versions-3.11-2.16-roles
-          - versions-3.11-2.16-commands
-          - versions-3.11-2.16-releases
-          - versions-3.14-2.22-rolling-edits
-          - versions-3.14-2.22-rolling
-          - versions-3.14-2.22-own-plays
-          - versions-3.14-2.22-variables
-          - versions-3.14-2.22-playbooks
-          - versions-3.14-2.22-roles
-          - versions-3.14-2.22-commands
-          - versions-3.14-2.22-releases
+          - chaos
+          - chaos CHAOS_ARGS=--kills
+          - outages
+          - matrix ARGS="-t servers"
+          - matrix ARGS="-t 2.14 2.17 2.18 2.19"
+          - matrix ARGS="-t 2.20 2.21"
+          - matrix ARGS="-t 2.16"
+          - matrix ARGS="-t 2.22"
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 360
     container:
       image: debian:12
       options: --privileged
@@ -98,6 +46,6 @@ jobs:
         with:
           init-shell: none
       - name: Test
-        run: make part PART=${{ matrix.part }}
+        run: make ${{ matrix.target }}
         env:
           CI: "true"

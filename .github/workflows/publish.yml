@@ -12,10 +12,10 @@ permissions:
 jobs:
   test:
     uses: ./.github/workflows/test.yml
-  parts:
+  nightly:
     uses: ./.github/workflows/nightly.yml
   publish:
-    needs: [test, parts]
+    needs: [test, nightly]
     runs-on: ubuntu-latest
     environment: galaxy
     container:

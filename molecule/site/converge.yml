@@ -8,7 +8,7 @@
     - name: Run the playbooks over SSH, and paste what they print
       ansible.builtin.raw: >-
         cd "$LAB_ROOT" && LAB_HOSTS={{ dict(groups.site | zip(outer | zip(inner))) | to_json | quote }}
-        {{ ansible_playbook_python }} -m pytest --tb=short --numprocesses=0 -m "${LAB_MARKERS:-}" tests/over_ssh/test_playbooks_over_ssh.py
+        {{ ansible_playbook_python }} -m pytest --tb=short --numprocesses=0 tests/over_ssh/test_playbooks_over_ssh.py
       timeout: 3600
       changed_when: true
       delegate_to: localhost

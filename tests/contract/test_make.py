@@ -19,7 +19,7 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 
 import pytest
-from tools.suites import LINTERS, NOT_QUICK, SUITES
+from tools.suites import LINTERS, NOT_QUICK
 
 from bench.__main__ import _parser as bench_parser
 from bench.chaos.__main__ import _parser as chaos_parser
@@ -79,11 +79,9 @@ def understood_by_nox(words: list[str]) -> None:
     if "--" not in words[:-1]:
         return
     (name,), handed_on = sessions_in([words]), words[words.index("--") + 1 :]
-    if name == "molecule":
-        for scenario in re.findall(r"-s (\S+)", " ".join(handed_on)):
-            assert (CHECKOUT / "molecule" / scenario / "molecule.yml").exists()
-    else:
-        collected(tuple(SUITES[name][0].words(handed_on)))
+    assert name == "molecule"
+    for scenario in re.findall(r"-s (\S+)", " ".join(handed_on)):
+        assert (CHECKOUT / "molecule" / scenario / "molecule.yml").exists()
 
 
 def understood_by(parser: Callable[[], argparse.ArgumentParser]) -> Callable[[list[str]], object]:
@@ -92,6 +90,7 @@ def understood_by(parser: Callable[[], argparse.ArgumentParser]) -> Callable[[li
 
 UNDERSTOOD_BY: Mapping[tuple[str, ...], Callable[[list[str]], object]] = {
     ("-m", "nox"): understood_by_nox,
+    ("-m", "pytest"): lambda words: collected(("pytest", *words)),
     ("-m", "bench"): understood_by(bench_parser),
     ("-m", "bench.chaos"): understood_by(chaos_parser),
     ("-m", "bench.clients"): lambda words: clients_parser().parse_args(words),
@@ -119,8 +118,6 @@ def test_documented_make_command_calls_existing_program_with_valid_arguments(
     if command == "make pins":
         assert calls[0][:4] == ["python", "-m", "pip", "freeze"]
         return
-    if command == "make chaos":
-        assert calls.pop() == typed["make outages"][-1]
     assert calls
     for call in calls:
         if call != setup:
@@ -136,18 +133,13 @@ def understood(call: list[str]) -> None:
         assert any((CHECKOUT / file).exists() for file in (program[-1], path, path.with_suffix(".py"))), call
 
 
-def test_make_killed_runs_chaos_benchmark_with_kills_option(typed: Mapping[str, list[list[str]]]) -> None:
-    assert typed["make killed"][1:] == [["python", "-m", "bench.chaos", "--kills"]]
-
-
 def test_make_demo_and_make_lab_install_only_runtime_dependencies(typed: Mapping[str, list[list[str]]]) -> None:
     for command in ("make demo", 'make lab ARGS="--base-port 7000"'):
         assert typed[command][0] == ["setup.sh", "run"]
 
 
-def test_the_quick_targets_are_set_up_by_pip_alone(typed: Mapping[str, list[list[str]]]) -> None:
-    for command in ("make quick", "make style", "make types", "make unit"):
-        assert typed[command][:-1] == [["setup.sh", "quick"]]
+def test_make_quick_is_set_up_by_pip_alone(typed: Mapping[str, list[list[str]]]) -> None:
+    assert typed["make quick"][:-1] == [["setup.sh", "quick"]]
 
 
 def test_make_test_takes_the_set_up_without_system_packages(typed: Mapping[str, list[list[str]]]) -> None:
@@ -156,7 +148,9 @@ def test_make_test_takes_the_set_up_without_system_packages(typed: Mapping[str, 
 
 def test_make_dry_run_starts_no_tests(tmp_path: Path) -> None:
     checkout = checkout_for_make(tmp_path, call_recording_scripts(tmp_path / "calls", *PROGRAMS))
-    subprocess.run(["make", "-n", "test-ci", "test-rest"], cwd=checkout, env=environment_of_make(), check=True)
+    subprocess.run(
+        ["make", "-n", "test-ci", "test-all", "linters", "release"], cwd=checkout, env=environment_of_make(), check=True
+    )
     assert recorded_calls(tmp_path / "calls") == []
 
 
@@ -187,9 +181,20 @@ def test_ci_runs_full_setup_all_linters_and_all_test_suites(tmp_path: Path) -> N
     assert sorted(sessions_in(calls)) == sorted([*CI_LINTERS, "coverage", *stages, "molecule-smoke"])
 
 
-def test_make_test_and_test_rest_run_every_linter_and_stage(typed: Mapping[str, list[list[str]]]) -> None:
-    stages = [f"{stage}-{scope}" for stage in (*STAGES, "molecule") for scope in ("smoke", "rest")]
-    assert sorted(sessions_in([*typed["make test"], *typed["make test-rest"]])) == sorted([*LINTERS, "unit", *stages])
+def test_make_test_all_runs_every_linter_stage_and_scenario(typed: Mapping[str, list[list[str]]]) -> None:
+    assert sorted(sessions_in(typed["make test-all"])) == sorted([*LINTERS, "coverage", *STAGES, "molecule"])
+
+
+@pytest.mark.parametrize(("failing", "calls"), [("nothing", 3), ("*--check", 1), ("*nox*", 2)])
+def test_make_release_releases_only_after_its_arguments_and_all_tests_have_passed(failing, calls, typed, tmp_path):
+    programs = dict(call_recording_scripts(tmp_path / "calls", "python"))
+    programs[".cache/venv/bin/python"] += f'\ncase "$*" in {failing}) exit 1; esac'
+    checkout = checkout_for_make(tmp_path, programs)
+    subprocess.run(["make", "release", "VERSION=2.0.0"], cwd=checkout, env=environment_of_make(), check=calls == 3)
+    release = ["python", "tests/tools/release.py", "2.0.0", "", "--issues=", "--documentation="]
+    assert (
+        recorded_calls(tmp_path / "calls")[1:] == [[*release, "--check"], typed["make test-all"][-1], release][:calls]
+    )
 
 
 @pytest.mark.parametrize("failing", ["timed-smoke", "timed-ci", "modules-ci", "sanity"])

@@ -59,8 +59,7 @@ def test_tests_cited_for_documented_guarantees_exist() -> None:
 
 def test_ci_runs_tests_for_every_documented_guarantee(selected: set[str]) -> None:
     folders = {str(Path(file).parent) for file in selected}
-    in_ci, others = (scenarios.scenarios_of(SUITES[f"molecule-{it}"][0].words()[2:]) for it in ("smoke", "rest"))
-    assert sorted([*in_ci, *others]) == sorted(scenarios.MAIN)
+    in_ci = scenarios.scenarios_of(SUITES["molecule-smoke"][0].words()[2:])
     run = selected | folders | {f"molecule/{name}" for name in in_ci}
     assert [promise for promise, proofs, *_further in ROWS if not paths(proofs)] == []
     assert [path for _promise, proofs, _further in CI_ROWS for path in paths(proofs) if path not in run] == []

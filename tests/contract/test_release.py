@@ -86,7 +86,6 @@ def test_the_release_notes_announce_no_internal_plugin() -> None:
     assert "INTERNAL" not in (CHECKOUT / "CHANGELOG.md").read_text()
 
 
-@pytest.mark.exhaustive
 def test_notes_only_updates_changelog_without_repository_url_commit_or_tag(checkout: Path) -> None:
     head = git(checkout, "rev-parse", "HEAD")
     assert main([VERSION, "--notes-only", "--checkout", str(checkout)]) == 0

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 import shutil
 import socket
@@ -56,21 +55,18 @@ def test_failover_scenario_uses_shared_host_too_slow_pattern() -> None:
     assert yaml.safe_load(inventory.read_text())["all"]["vars"]["host_too_slow"] == f"^{HOST_TOO_SLOW.pattern}"
 
 
+IN_THE_LAB = sorted({path.parent.name for path in scenarios.ROOT.glob("molecule/*/molecule.yml")} - {"default"})
+
+
 @pytest.mark.parametrize(
-    ("words", "images", "run", "markers"),
-    [
-        (["test"], ["redis-7.0"], [[]], ""),
-        (["rest"], [], [["site", "partition", "on_sentinel_host"]], "not exhaustive"),
-        ([], [], [[], ["site", "partition", "on_sentinel_host"]], "not exhaustive"),
-        (["test", "-s", "site"], [], [["site"]], ""),
-    ],
+    ("words", "images", "run"),
+    [(["test"], ["redis-7.0"], [[]]), ([], [], [[], IN_THE_LAB]), (["test", "-s", "site"], [], [["site"]])],
 )
-def test_molecule_wrapper_arguments_select_images_scenarios_and_markers(
-    words: list[str], images: list[str], run: list[list[str]], markers: str, monkeypatch: pytest.MonkeyPatch
+def test_molecule_wrapper_arguments_select_images_and_scenarios(
+    words: list[str], images: list[str], run: list[list[str]], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """No names of images mean all of them, and no names of scenarios mean the default one."""
     build, molecule = Mock(return_value=0), Mock(return_value=0)
-    monkeypatch.setattr(os, "environ", {})
     monkeypatch.setattr(scenarios, "install_signal_handlers", Mock())
     monkeypatch.setattr(scenarios, "find_leftovers", Mock(return_value=set()))
     monkeypatch.setattr(scenarios, "engine_is_running", Mock(return_value=True))
@@ -78,8 +74,7 @@ def test_molecule_wrapper_arguments_select_images_scenarios_and_markers(
     monkeypatch.setattr(scenarios, "_beside", molecule)
     scenarios.main(words)
     assert list(build.call_args.args[3]) == images
-    assert [re.findall(r" -s (\w+)", " ".join(call.args[0])) for call in molecule.call_args_list] == run
-    assert os.environ["LAB_MARKERS"] == markers
+    assert [sorted(re.findall(r" -s (\w+)", " ".join(call.args[0]))) for call in molecule.call_args_list] == run
 
 
 def test_docker_command_fails_if_the_engine_never_answers() -> None:

@@ -51,8 +51,8 @@ def run(clone: Path, command: str) -> tuple[int, str]:
     "command",
     [
         "pytest tests/unit/plugins/filter/test_lines.py",
-        pytest.param("mypy", marks=pytest.mark.exhaustive),
-        pytest.param("ansible-lint awx/setup.yml molecule/default/converge.yml", marks=pytest.mark.exhaustive),
+        "mypy",
+        "ansible-lint awx/setup.yml molecule/default/converge.yml",
     ],
 )
 def test_pytest_mypy_and_ansible_lint_pass_in_fresh_clone(clone: Path, command: str) -> None:
@@ -60,7 +60,6 @@ def test_pytest_mypy_and_ansible_lint_pass_in_fresh_clone(clone: Path, command: 
     assert code == 0, output
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("command", "advice"),
     [("molecule test", "Install and start Docker"), ("molecule test -s tls", 'make molecule ARGS="test -s tls"')],
@@ -73,7 +72,7 @@ def test_molecule_without_prerequisites_fails_with_setup_advice(clone: Path, com
 
 
 def test_ansible_lint_has_a_mock_for_each_module_of_another_collection() -> None:
-    """`make lint` has the real collections, so it would not notice a missing mock."""
+    """`make linters` has the real collections, so it would not notice a missing mock."""
     task = re.compile(r"^[ -]+(?!ansible\.(?:builtin|legacy)\.|redis_ha\.)([a-z_]+\.[a-z_]+\.\w+):", re.MULTILINE)
     files = tracked_files(CHECKOUT, "awx/*.yml", "examples/*.yml", "molecule/*.yml")
     used = {name for file in files for name in task.findall(file.read_text())}

@@ -106,7 +106,7 @@ def limit_s(test: pytest.Item) -> float:
 
 
 def mark_further_versions(items: list[pytest.Item]) -> None:
-    """Make a test on another server than those of `MAIN_SPECS` exhaustive, unless it has no case on these."""
+    """Leave a test on another server than those of `MAIN_SPECS` to the matrix, unless it has no case on these."""
     further = set(known_specs()) - set(MAIN_SPECS)
 
     def is_further(item: pytest.Item) -> bool:
@@ -116,7 +116,7 @@ def mark_further_versions(items: list[pytest.Item]) -> None:
     on_main = {item.nodeid.partition("[")[0] for item in items if not is_further(item)}
     for item in items:
         if is_further(item) and item.nodeid.partition("[")[0] in on_main:
-            item.add_marker(pytest.mark.exhaustive)
+            item.add_marker(pytest.mark.nightly)
 
 
 def mark_playbooks(items: list[pytest.Item]) -> None:

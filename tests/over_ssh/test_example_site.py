@@ -16,7 +16,7 @@ from lab.runners.playbooks import Workspace, files_containing
 from lab.sites.example_site import ExampleSite
 from lab.sites.ssh_site import SECRET
 
-pytestmark = [pytest.mark.exhaustive, pytest.mark.timeout(3600)]
+pytestmark = pytest.mark.timeout(3600)
 GIGABYTE = 2**30
 
 

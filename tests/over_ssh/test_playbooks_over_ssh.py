@@ -17,7 +17,6 @@ import pytest
 from lab.runners.playbooks import Workspace, files_containing
 from lab.sites.ssh_site import PLAYBOOK, SECRET, SPARE, STAGING, SshProject, wait_until
 
-exhaustive = pytest.mark.exhaustive
 pytestmark = pytest.mark.timeout(1800)
 
 
@@ -54,7 +53,6 @@ def test_switchover_skips_unreachable_delegate_and_prints_working_failback(site)
     assert site.master() == old
 
 
-@exhaustive
 def test_read_only_playbooks_work_over_ssh(site):
     assert site.inner[site.master()] in site.run("status -e fail_on=critical")
     assert "can run the modules" not in site.run("precheck")
@@ -62,7 +60,6 @@ def test_read_only_playbooks_work_over_ssh(site):
     site.run("fleet -e fleet_role=precheck -e fleet_hosts=prod-1,stg-1")
 
 
-@exhaustive
 def test_status_shows_production_in_limit_but_switchover_refuses_inherited_sentinels(project):
     before = project.connections_to_production()
     output = project.run("status", limit="production,staging")
@@ -71,7 +68,6 @@ def test_status_shows_production_in_limit_but_switchover_refuses_inherited_senti
     assert "limit_foreign" in project.run("failover", 2, SPARE)
 
 
-@exhaustive
 def test_delegate_dropping_packets_mid_run_is_replaced_by_next(site):
     old, silent = site.master(), replicas(site)[0]
     cut = f"docker --host {os.environ['DOCKER_HOST']} exec {os.environ['LAB_RUN']}-{silent} iptables -A INPUT -p tcp --dport 22 -j DROP"
@@ -82,7 +78,6 @@ def test_delegate_dropping_packets_mid_run_is_replaced_by_next(site):
     assert site.master() != old
 
 
-@exhaustive
 def test_remote_module_starting_after_ctrl_c_does_not_switch_over(site):
     old = site.master()
     # The module has arrived whole, and starts when the test says so.
@@ -108,7 +103,6 @@ def test_remote_module_starting_after_ctrl_c_does_not_switch_over(site):
     assert site.master() != old, f"left alone, the same command moves the master: {output}"
 
 
-@exhaustive
 def test_drain_and_printed_failback_work_over_ssh(site):
     old = site.master()
     output = site.run(f"drain -e drain_hosts={old}")
@@ -117,7 +111,6 @@ def test_drain_and_printed_failback_work_over_ssh(site):
     assert site.master() == old
 
 
-@exhaustive
 def test_cordon_and_uncordon_work_over_ssh(site):
     host = replicas(site)[0]
     site.run(f"cordon -e cordon_hosts={host}")
@@ -126,7 +119,6 @@ def test_cordon_and_uncordon_work_over_ssh(site):
     assert site.on(host, "redis-cli CONFIG GET replica-priority").split()[1] == "100"
 
 
-@exhaustive
 def test_drill_triggers_sentinel_failover_and_fails_back_over_ssh(site):
     old = site.master()
     commands = {
@@ -141,7 +133,6 @@ def test_drill_triggers_sentinel_failover_and_fails_back_over_ssh(site):
     assert site.master() == old
 
 
-@exhaustive
 def test_rolling_restart_restarts_all_servers_and_fails_back_over_ssh(site):
     def processes():
         return {(host, pid) for host in STAGING for pid in site.on(host, "cat /run/redis/*.pid").split()}
@@ -154,7 +145,6 @@ def test_rolling_restart_restarts_all_servers_and_fails_back_over_ssh(site):
     assert site.master() == old
 
 
-@exhaustive
 def test_recovery_command_printed_by_status_works_over_ssh(site):
     old = site.master()
     for host in STAGING:
@@ -167,7 +157,6 @@ def test_recovery_command_printed_by_status_works_over_ssh(site):
     site.run("recover -e nodes=staging")
 
 
-@exhaustive
 def test_replace_host_swaps_node_and_sentinel_over_ssh(site):
     for name, service in (("node", "server"), ("sentinel", "sentinel")):
         settings = site.on("stg-3", f"grep -Ev '^(replicaof|sentinel (myid|known-))' /etc/redis/{name}.conf")
@@ -186,7 +175,6 @@ def test_replace_host_swaps_node_and_sentinel_over_ssh(site):
     site.type(f"sed -i 's/^stg-3$/{SPARE}/' hosts")
 
 
-@exhaustive
 def test_status_and_forget_work_when_first_inventory_host_is_dead(site):
     site.run("drain -e drain_hosts=stg-1")
     site.on("stg-1", "iptables -A INPUT -j DROP; iptables -A OUTPUT -j DROP")

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The cases of the version matrix, and their environments. parts.py says which tests each of them runs.
+"""The cases of the version matrix, and their environments. matrix_tests.py says which tests each of them runs.
 
 The interpreters are Debian's, unpacked below .cache/interpreters. This needs no root, and changes nothing else on the machine. Debian has
 no Python 3.12: that of conda-forge is used, which needs micromamba. Without it these cases are skipped.

@@ -185,7 +185,7 @@ def main(words: Sequence[str]) -> int:
         others += sorted({str(Path("tests/unit", *Path(file).parts[:3])) for file in files or FILES})
     MUTANTS.load(files or FILES)
     quietly = ["-q", "--capture=sys", "--tb=line"]
-    return pytest.main([*quietly, "-m", "not exhaustive", *others], plugins=[MUTANTS])
+    return pytest.main([*quietly, "-m", "not nightly", *others], plugins=[MUTANTS])
 
 
 if __name__ == "__main__":

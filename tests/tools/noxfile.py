@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The sessions behind the targets of make: one for each linter and suite of suites.py, and one for each part of parts.py.
+"""The sessions behind the targets of make: one for each linter and suite of suites.py, and those of the matrix.
 
 nox runs them one after the other, also after a failure, and ends with a list of the results. If this machine lacks
 something and cannot get it, the last lines say what was skipped, and what would bring it. With CI=true, it is a failure.
@@ -16,8 +16,8 @@ from collections.abc import Sequence
 import nox
 from nox.command import CommandFailed
 from tools.matrix import ENDS, ROOT, environments_of, variables
-from tools.parts import PARTS, short_run_of
-from tools.suites import LINTERS, SCENARIOS, SUITES, Program, Step
+from tools.matrix_tests import STEPS_BY_CASE, short_run_of
+from tools.suites import FURTHER, LINTERS, SCENARIOS, SUITES, Program, Step
 
 from lab.containers.engine import missing_docker_requirement
 from lab.errors import SKIPPED_FILE, NotAvailableError, may_skip
@@ -74,17 +74,10 @@ def add_session(name: str, steps: Sequence[Step], *tags: str) -> None:
     register(lambda session: run_steps(session, steps))
 
 
-def tags_of(name: str, steps: Sequence[Step]) -> list[str]:
-    """The words by which `-t` selects a part."""
-    case = steps[0].case
-    if case and name.startswith("versions-"):
-        return ["part", "matrix", case.core, case.python, case.name]
-    return ["part"]
-
-
 for name, steps in {**LINTERS, **SUITES}.items():
     add_session(name, steps)
-for name, steps in PARTS.items():
-    add_session(f"part-{name}", steps, *tags_of(name, steps))
+for name, steps in STEPS_BY_CASE.items():
+    add_session(f"versions-{name}", steps, "matrix", name, *name.split("-"))
+add_session("servers", FURTHER, "matrix", "servers")
 for end in ENDS:
     add_session(f"end-{end.name}", short_run_of(end), "ends")

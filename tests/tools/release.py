@@ -10,7 +10,7 @@ tag, and builds the archive. ISSUES and DOCUMENTATION are addresses, too. They a
 Galaxy shows the READMEs of the collection and its roles under addresses of its own, where relative links lead nowhere. So what is tagged has
 absolute links in them. A second commit makes them relative again.
 
-`make notes VERSION=1.0.0` writes only the version and the release notes, which need no address. It commits nothing.
+`release.py 1.0.0 --notes-only` writes only the version and the release notes, which need no address. It commits nothing.
 
 Nothing leaves the machine: the program prints the commands that are left to run. It works in a clone, so that nothing has changed if it fails.
 """
@@ -276,6 +276,7 @@ def main(words: Sequence[str]) -> int:
     parser.add_argument("version", help="three numbers")
     parser.add_argument("repository", nargs="?", default="", help="the https address where the code is")
     parser.add_argument("--notes-only", action="store_true", help="write the version and the notes, and commit nothing")
+    parser.add_argument("--check", action="store_true", help="only check that a release can begin")
     parser.add_argument("--issues", default="", help="the https address for bug reports (default: GitHub's issues)")
     parser.add_argument("--documentation", default="", help="the https address of the pages (default: those on GitHub)")
     parser.add_argument("--checkout", type=Path, default=ROOT, help="(default: this one)")
@@ -286,6 +287,9 @@ def main(words: Sequence[str]) -> int:
             print(f"Wrote the version and the release notes of {options.version}. Read them, and commit.")
             return 0
         addresses = Addresses(options.repository, options.issues, options.documentation)
+        if options.check:
+            require_ready(options.checkout, options.version, addresses)
+            return 0
         archive = release(options.checkout, options.version, addresses)
     except NotReleasedError as why:
         print(f"Not released: {why}", file=sys.stderr)

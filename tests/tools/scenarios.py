@@ -3,10 +3,8 @@
 
 """Run Molecule's scenarios in containers, and check that nothing of them is left.
 
-    scenarios.py                         the main scenarios, some in parallel, because they mostly wait
+    scenarios.py                         every scenario, some in parallel, because they mostly wait
     scenarios.py test                    the default scenario, as `make test` runs it
-    scenarios.py rest                    the other main scenarios, as `make test-rest` runs them
-    scenarios.py all                     every scenario
     scenarios.py test -s tls             one scenario; the words go to Molecule
     scenarios.py images                  only make the images, so that a later run finds them
     scenarios.py engine -- docker ps     a command beside the engine
@@ -56,8 +54,6 @@ from lab.signals import install_signal_handlers, interruptible
 
 ROOT = Path(__file__).resolve().parents[2]
 IN_PARALLEL = ("--workers=3", "--continue-on-failure")
-MAIN = ("default", "partition", "on_sentinel_host", "site")
-"""The core use case, and what cannot be tested on loopback."""
 LONGEST = ("examples", "site", "rolling_maintenance", "partition", "failover", "passwords", "precheck_refuses")
 """These scenarios start first because they take longest. They mostly wait, so the others run beside them."""
 _END_S = 20
@@ -141,8 +137,6 @@ def main(words: Sequence[str]) -> int:
     before = find_leftovers(used=True)
     run = Run()
     wanted = scenarios_of(words)
-    # The scenario `site` selects its tests by this.
-    os.environ.setdefault("LAB_MARKERS", "not exhaustive" if list(words) in ([], ["rest"]) else "")
     try:
         code = _do(_commands_for(wanted) or [words], run)
     except (DockerCommandError, EngineUnusableError, TroubleError) as trouble:
@@ -173,9 +167,9 @@ def main(words: Sequence[str]) -> int:
 
 def scenarios_of(words: Sequence[str]) -> set[str]:
     """The scenarios that must run. There are none if the words are a command of their own."""
-    if list(words) == ["all"]:
+    if not words:
         return {path.parent.name for path in (ROOT / "molecule").glob("*/molecule.yml")}
-    return {(): set(MAIN), _PLAIN_TEST: {"default"}, ("rest",): set(MAIN) - {"default"}}.get(tuple(words), set())
+    return {"default"} if tuple(words) == _PLAIN_TEST else set()
 
 
 def _commands_for(scenarios: set[str]) -> list[Sequence[str]]:

@@ -33,7 +33,7 @@ class Pytest:
     """A run of pytest. With a `case`, it runs with the versions of that case of the matrix."""
 
     paths: Sequence[str]
-    markers: str = "not timed"
+    markers: str = "not nightly and not timed"
     processes: int = 2
     options: Sequence[str] = ()
     case: Case | None = None
@@ -43,11 +43,7 @@ class Pytest:
         return replace(self, markers=f"{self.markers} and {markers}")
 
     def words(self, arguments: Sequence[str] = ()) -> list[str]:
-        """The command. If the arguments name tests, these run instead of `paths`, whatever their markers."""
-        if any(word.startswith("tests/") for word in arguments):
-            chosen = [f"--numprocesses={min(self.processes, 2)}"]
-        else:
-            chosen = [f"--numprocesses={self.processes}", "--durations=20", "-m", self.markers, *self.paths]
+        chosen = [f"--numprocesses={self.processes}", "--durations=20", "-m", self.markers, *self.paths]
         return ["pytest", *chosen, *self.options, *arguments]
 
 
@@ -96,7 +92,6 @@ _IN_MEMORY = {FOLDER_VARIABLE: "/dev/shm"} if os.access("/dev/shm", os.W_OK) els
 # A container's /dev/shm has 64 MB by default, which is enough only for the timed tests.
 _IN_AMPLE_MEMORY = _IN_MEMORY if _IN_MEMORY and shutil.disk_usage("/dev/shm").free > 2**31 else {}
 
-MAIN = "not exhaustive"
 SCENARIOS = "python tests/tools/scenarios.py"
 UNIT = Pytest(["tests/unit"])
 # From Python 3.14 on, measuring coverage costs hardly anything. With an older Python, it doubles the time.
@@ -108,44 +103,48 @@ INTEGRATION = Pytest(["tests/integration"], processes=6, variables=_IN_AMPLE_MEM
 MODULES = INTEGRATION.only("not playbook")
 PLAYBOOKS = replace(INTEGRATION.only("playbook"), processes=3)
 # One at a time: the module promotes a replica itself only if it is not held up for a twentieth of a second.
-TIMED = Pytest(["tests/integration"], "timed", processes=0, variables=_IN_MEMORY)
+TIMED = Pytest(["tests/integration"], "not nightly and timed", processes=0, variables=_IN_MEMORY)
 
 
 def on_further_servers(tests: Pytest) -> Pytest:
     """The module tests that can run on any server, on those that only conda-forge has."""
     return replace(
-        tests.only(MAIN),
+        tests,
         paths=["tests/integration/modules"],
         options=["-k", " or ".join(conda_forge_specs())],
         variables={**tests.variables, SERVERS_VARIABLE: ",".join(conda_forge_specs())},
     )
 
 
+def further_cases(tests: Pytest) -> Pytest:
+    """The cases that are marked `nightly`."""
+    return replace(tests, markers=tests.markers.removeprefix("not "))
+
+
 STAGES = {"timed": TIMED, "modules": MODULES, "playbooks": PLAYBOOKS}
 """The integration tests, in the order in which they run."""
-SCOPES = {"smoke": "smoke", "ci": "ci and not smoke", "rest": "not smoke"}
-"""The markers of the integration tests in `make test`, `make test-ci` and `make test-rest`."""
+SCOPES = {"smoke": "smoke", "ci": "ci and not smoke"}
+"""The markers of the integration tests in `make test`, and in the rest of `.ci/run`."""
 
 SUITES: Mapping[str, Sequence[Step]] = {
-    "unit": [UNIT.only(MAIN)],
+    "unit": [UNIT],
     # `make test` runs the files that this one leaves out.
-    "unit-quick": [replace(UNIT.only(MAIN), options=["-q", *(f"--ignore={path}" for path in NOT_QUICK)])],
-    "coverage": [COVERAGE.only(MAIN)],
-    "contract": [CONTRACT.only(MAIN)],
-    "contract-smoke": [CONTRACT.only(MAIN).only("not tooling")],
-    "contract-ci": [replace(CONTRACT.only(MAIN).only("tooling and ci"), processes=0)],
-    "contract-rest": [CONTRACT.only(MAIN).only("tooling")],
-    "timed": [TIMED.only(MAIN)],
-    "integration": [INTEGRATION.only(MAIN)],
+    "unit-quick": [replace(UNIT, options=["-q", *(f"--ignore={path}" for path in NOT_QUICK)])],
+    "coverage": [COVERAGE],
+    "contract": [CONTRACT],
+    "contract-smoke": [CONTRACT.only("not tooling")],
+    "contract-ci": [replace(CONTRACT.only("tooling and ci"), processes=0)],
+    # The files say what each test has cost.
+    **{stage: [replace(tests, options=[f"--junitxml=.cache/times/{stage}.xml"])] for stage, tests in STAGES.items()},
     **{
-        f"{stage}-{scope}": [tests.only(MAIN).only(markers)]
+        f"{stage}-{scope}": [tests.only(markers)]
         for stage, tests in STAGES.items()
         for scope, markers in SCOPES.items()
     },
     "sanity-ci": [Program(f"python tests/tools/sanity.py --only {ENDS[0].core}")],
     "molecule": [Program(SCENARIOS)],
     "molecule-smoke": [Program(f"{SCENARIOS} test")],
-    "molecule-rest": [Program(f"{SCENARIOS} rest")],
     "slow": [Pytest(["tests/slow"], processes=0)],
-    "servers": [on_further_servers(TIMED), on_further_servers(INTEGRATION)],
 }
+FURTHER = [*map(further_cases, (UNIT, TIMED, INTEGRATION)), *map(on_further_servers, (TIMED, INTEGRATION))]
+"""The share of the matrix that varies servers and seeds, instead of Ansible."""

@@ -5,4 +5,4 @@
 
 
 def pytest_configure(config):
-    config.addinivalue_line("markers", "exhaustive: see pyproject.toml")
+    config.addinivalue_line("markers", "nightly: see pyproject.toml")

@@ -64,7 +64,6 @@ def test_second_host_does_not_repeat_switchover_when_its_first_query_fails(spec,
         assert deployment.master().port == one["new_master"]["port"]
 
 
-@pytest.mark.exhaustive
 def test_host_unable_to_identify_servers_refuses_and_suggested_expected_master_works(workspace, tmp_path):
     with Deployment(down_after_ms=10_000) as deployment:
         sentinels = f"sentinels={deployment.sentinel_addresses[0]}"
@@ -78,7 +77,6 @@ def test_host_unable_to_identify_servers_refuses_and_suggested_expected_master_w
         assert deployment.master().port == one["new_master"]["port"]
 
 
-@pytest.mark.exhaustive
 def test_every_host_reports_refusal_when_no_sentinel_is_reachable(workspace, tmp_path):
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))

@@ -16,7 +16,6 @@ from dataclasses import dataclass
 from itertools import pairwise
 from typing import Any, Self
 
-import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import STEPS
 
 from lab import Deployment
@@ -131,7 +130,6 @@ class SilentSentinel:
             self._socket.close()
 
 
-@pytest.mark.exhaustive
 def test_switchover_prints_each_step_live_on_terminal() -> None:
     """The strategy `plain` takes eleven seconds and mostly waits. No other run takes as long unless something is wrong."""
     with Workspace(pipelining=False) as workspace, Deployment() as deployment:
@@ -156,7 +154,6 @@ def test_switchover_prints_each_step_live_on_terminal() -> None:
         assert list(dict.fromkeys(planned.steps)) == ["discover", "plan"]
 
 
-@pytest.mark.exhaustive
 def test_run_blocked_on_unresponsive_sentinel_keeps_printing_progress() -> None:
     with Workspace() as workspace, SilentSentinel("discover    still running", times=2) as silent:
         command = ad_hoc_command("failover", silent.options)
@@ -190,7 +187,6 @@ def test_awx_job_streams_progress_while_task_runs() -> None:
     assert tuple(dict.fromkeys(told)) == TOLD, run.stdout
 
 
-@pytest.mark.exhaustive
 def test_run_over_ssh_prints_remote_host_and_outcome() -> None:
     """Ansible connects by ssh. A script stands in for `ssh`, and runs the commands on this machine."""
     with Workspace() as workspace, SilentSentinel("running on sentinel1") as silent:

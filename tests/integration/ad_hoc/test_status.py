@@ -89,7 +89,6 @@ def test_status_prints_one_working_recover_command_for_dead_master():
         assert keys_of(state.master) == state.keys
 
 
-@pytest.mark.exhaustive
 def test_status_with_master_name_shows_details_of_only_that_master(deployment: Deployment) -> None:
     code, output = playbook(deployment, "status", "master_name=queue")
     assert code == 0, output
@@ -98,7 +97,6 @@ def test_status_with_master_name_shows_details_of_only_that_master(deployment: D
     assert "cache" not in output
 
 
-@pytest.mark.exhaustive
 def test_status_agrees_with_health_check_and_dry_run_and_honors_fail_on(deployment: Deployment) -> None:
     ask = {"sentinels": deployment.sentinel_addresses}
     # Only a login that is tried shows this fault.
@@ -138,7 +136,6 @@ def test_status_agrees_with_health_check_and_dry_run_and_honors_fail_on(deployme
         ("failover", "master_name=cache fail_on=critical", "fail_on is not an option of the playbook failover"),
     ],
 )
-@pytest.mark.exhaustive
 def test_fail_on_is_rejected_with_invalid_value_or_in_failover_playbook(
     deployment: Deployment, name: str, given: str, said: str
 ) -> None:
@@ -147,7 +144,6 @@ def test_fail_on_is_rejected_with_invalid_value_or_in_failover_playbook(
     assert said in output
 
 
-@pytest.mark.exhaustive
 def test_brief_switchover_output_fits_in_30_lines(deployment: Deployment) -> None:
     old = deployment.master("cache").address
     options = {"sentinels": deployment.sentinel_addresses, "master_name": "cache", "brief": True}
@@ -164,7 +160,6 @@ def test_brief_switchover_output_fits_in_30_lines(deployment: Deployment) -> Non
     deployment.wait_ready()
 
 
-@pytest.mark.exhaustive
 def test_awx_status_job_fails_on_dead_master_and_still_exports_artifacts() -> None:
     # Sentinel waits for so long that it leaves the dead master where it is.
     with Workspace() as workspace, Deployment(replicas=1, sentinels=1, down_after_ms=600000) as small:
@@ -194,7 +189,6 @@ def test_awx_status_job_fails_on_dead_master_and_still_exports_artifacts() -> No
     }
 
 
-@pytest.mark.exhaustive
 def test_failover_health_check_and_status_refuse_too_many_replicas() -> None:
     with PortReservation() as ports, Deployment(replicas=1, sentinels=1) as small:
         (sentinel,) = small.sentinels

@@ -69,7 +69,6 @@ def test_forget_refuses_when_another_replica_dies_after_approved_plan(
     assert set(listed(deployment.sentinels[0])) == {first.address, second.address}
 
 
-@pytest.mark.exhaustive
 def test_forget_refuses_when_another_replica_dies_during_confirmation_prompt(
     deployment: Deployment, workspace: Workspace
 ) -> None:
@@ -85,7 +84,6 @@ def test_forget_refuses_when_another_replica_dies_during_confirmation_prompt(
     assert set(listed(deployment.sentinels[0])) == {first.address, second.address}
 
 
-@pytest.mark.exhaustive
 def test_the_deadline_of_a_cordon_counts_from_its_plan(deployment: Deployment, workspace: Workspace) -> None:
     replica = deployment.replicas()[0]
     job = api_launch_variables(
@@ -102,7 +100,6 @@ def test_the_deadline_of_a_cordon_counts_from_its_plan(deployment: Deployment, w
     assert priority(replica) > 100
 
 
-@pytest.mark.exhaustive
 def test_rolling_maintenance_refuses_host_added_after_approved_plan(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -126,7 +123,6 @@ def test_rolling_maintenance_refuses_host_added_after_approved_plan(
     assert (plan_of(run), len(run.results("Own task"))) == ({}, 1)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("playbook", ["failover", "move_back"])
 def test_approved_switchover_plan_does_not_block_later_failback_job(
     playbook: str, deployment: Deployment, workspace: Workspace
@@ -144,7 +140,6 @@ def test_approved_switchover_plan_does_not_block_later_failback_job(
     assert deployment.master() is master
 
 
-@pytest.mark.exhaustive
 def test_failback_job_restores_old_master_despite_inherited_survey_answers(
     deployment: Deployment, workspace: Workspace
 ) -> None:
@@ -169,7 +164,6 @@ def test_failback_job_restores_old_master_despite_inherited_survey_answers(
     assert deployment.master() is master
 
 
-@pytest.mark.exhaustive
 def test_job_takes_master_from_limit_group_and_suggests_limit_when_missing(
     deployment: Deployment, workspace: Workspace
 ) -> None:
@@ -182,7 +176,6 @@ def test_job_takes_master_from_limit_group_and_suggests_limit_when_missing(
     ).succeeded
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("playbook", ["failover", "drain"])
 def test_confirmed_replica_is_promoted_even_if_priorities_change_during_prompt(
     playbook: str, deployment: Deployment, workspace: Workspace
@@ -201,7 +194,6 @@ def test_confirmed_replica_is_promoted_even_if_priorities_change_during_prompt(
     assert (run.status, deployment.master()) == (0, confirmed), run.after
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("playbook", ["failover", "drain", "move_back"])
 def test_playbook_refuses_when_master_changes_during_confirmation_prompt(
     playbook: str, deployment: Deployment, workspace: Workspace
@@ -224,7 +216,6 @@ def test_playbook_refuses_when_master_changes_during_confirmation_prompt(
         assert f"move mymaster from {other.address}" in run.after
 
 
-@pytest.mark.exhaustive
 def test_the_everyday_workflow_finishes_a_job_that_left_no_master(workspace: Workspace) -> None:
     """The job was cancelled after the demotion. Sentinel would need minutes to promote a replica."""
     with Deployment(host=HOSTS, down_after_ms=300_000) as three:
@@ -239,7 +230,6 @@ def test_the_everyday_workflow_finishes_a_job_that_left_no_master(workspace: Wor
         assert three.master() is planned
 
 
-@pytest.mark.exhaustive
 def test_printed_survey_answers_undo_failback_between_nodes_on_same_host(workspace: Workspace) -> None:
     with Deployment(down_after_ms=30_000) as one_host:
         one_host.ask_every_second()

@@ -69,7 +69,6 @@ def test_cordon_notes_appear_in_job_output_and_report(deployment, workspace):
     assert "stays the master of shop" in Path(run.artifacts["redis_ha_cordon"]["report_files"]["markdown"]).read_text()
 
 
-@pytest.mark.exhaustive
 def test_uncordon_with_master_name_keeps_cordons_of_other_masters(deployment: Deployment, workspace: Workspace) -> None:
     for node in (node for name in ("shop", "mail") for node in deployment.nodes(name) if node.host == HOST):
         node.command("CONFIG", "SET", "replica-priority", CORDONED)
@@ -78,7 +77,6 @@ def test_uncordon_with_master_name_keeps_cordons_of_other_masters(deployment: De
     assert priorities(deployment) == [CORDONED, 100]
 
 
-@pytest.mark.exhaustive
 def test_cordon_changes_nothing_in_check_mode_after_deadline_or_without_confirmation(
     deployment: Deployment, workspace: Workspace
 ) -> None:
@@ -94,7 +92,6 @@ def test_cordon_changes_nothing_in_check_mode_after_deadline_or_without_confirma
     assert priorities(deployment) == [100, 100]
 
 
-@pytest.mark.exhaustive
 def test_forget_job_refuses_live_replica(deployment: Deployment, workspace: Workspace) -> None:
     run = job(workspace, deployment, "forget", forget_servers=deployment.replicas("mail")[0].address)
     assert (run.status, run.artifacts["redis_ha_forget"]["error"]) == ("failed", "server_in_use")

@@ -65,7 +65,6 @@ def test_job_slices_report_separately_and_refuse_only_master_changed_since_plan(
     assert report.message.startswith("2 deployments, 2 masters: 1 switched, 1 refused. Failed: mail.")
 
 
-@pytest.mark.exhaustive
 def test_drain_does_not_switch_master_missing_from_approved_plan(fleet: Fleet, workspace: Workspace) -> None:
     """shop's master is on the host when the plan is made. mail's arrives afterwards."""
     nodes = {name: {node.host: node for node in deployment.nodes()} for name, deployment in fleet.items()}
@@ -82,7 +81,6 @@ def test_drain_does_not_switch_master_missing_from_approved_plan(fleet: Fleet, w
     assert "approved plan" in act.artifacts["redis_ha_fleet_of_mail"]["failure"]
 
 
-@pytest.mark.exhaustive
 def test_a_deployment_that_was_added_after_the_plan_is_refused(fleet: Fleet, workspace: Workspace) -> None:
     old = fleet["mail"].master()
     workflow = Workflow("Sentinel deployments", workspace, {}, fleet_role="failover")

@@ -18,7 +18,7 @@ from lab.servers.certificates import make_certificates
 PASSWORD = "of-the-nodes"
 
 
-@pytest.mark.parametrize("auth_clients", [False, pytest.param(True, marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("auth_clients", [False, True])
 def test_inventory_source_gets_password_and_tls_certificates_from_one_credential(
     auth_clients: bool, workspace: Workspace, tmp_path: Path
 ) -> None:

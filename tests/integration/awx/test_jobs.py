@@ -134,7 +134,6 @@ def test_workflow_runs_approved_switchover_once_without_leaking_secrets(
     assert not leaks(workspace)
 
 
-@pytest.mark.exhaustive
 def test_the_everyday_workflow_finishes_a_cancelled_job_and_fails_back(
     deployment: Deployment, workspace: Workspace, injected: dict[str, str]
 ) -> None:
@@ -162,7 +161,6 @@ def test_the_everyday_workflow_finishes_a_cancelled_job_and_fails_back(
     assert deployment.master() is old
 
 
-@pytest.mark.exhaustive
 def test_wrong_password_error_names_awx_credential_field(deployment: Deployment, workspace: Workspace) -> None:
     wrong = jobs.credential_environment(redis_password="wrong", sentinel_password=SENTINEL_PASSWORD)
     run = workspace.run("failover.yml", survey("failover", deployment), environment=wrong, check=True)
@@ -181,7 +179,6 @@ def prefer(deployment: Deployment, replica: Process) -> None:
     )
 
 
-@pytest.mark.exhaustive
 def test_a_target_that_does_not_exist_fails_before_the_approval(
     deployment: Deployment, workspace: Workspace, injected: dict[str, str]
 ) -> None:
@@ -190,7 +187,6 @@ def test_a_target_that_does_not_exist_fails_before_the_approval(
     assert checked.artifacts["redis_ha_failover"]["error"] == "target_unknown"
 
 
-@pytest.mark.exhaustive
 def test_relative_switchover_deadline_counts_from_planning_job(
     deployment: Deployment, workspace: Workspace, injected: dict[str, str]
 ) -> None:
@@ -207,7 +203,6 @@ def test_relative_switchover_deadline_counts_from_planning_job(
     assert deployment.master() is old
 
 
-@pytest.mark.exhaustive
 def test_the_deadline_of_a_rolling_maintenance_counts_from_its_plan(
     deployment: Deployment, workspace: Workspace, injected: dict[str, str], tmp_path: Path
 ) -> None:
@@ -234,7 +229,6 @@ def test_the_deadline_of_a_rolling_maintenance_counts_from_its_plan(
     assert (deployment.master(), "Maintain" in late.tasks()) == (old, False)
 
 
-@pytest.mark.exhaustive
 def test_the_targets_of_a_failback_are_launched_through_the_api(
     deployment: Deployment, workspace: Workspace, injected: dict[str, str]
 ) -> None:
@@ -248,7 +242,6 @@ def test_the_targets_of_a_failback_are_launched_through_the_api(
     assert deployment.master() is target
 
 
-@pytest.mark.exhaustive
 def test_status_job_with_fail_on_critical_fails_for_unhealthy_master(
     deployment: Deployment, workspace: Workspace, injected: dict[str, str]
 ) -> None:
@@ -269,8 +262,8 @@ def notification(run: PlaybookRun) -> str:
     ("job", "wrong", "field"),
     [
         ("status", "sentinel_password", "Password of the Sentinels"),
-        pytest.param("status", "redis_password", "Password of the data nodes", marks=pytest.mark.exhaustive),
-        pytest.param("failover", "redis_password", "Password of the data nodes", marks=pytest.mark.exhaustive),
+        ("status", "redis_password", "Password of the data nodes"),
+        ("failover", "redis_password", "Password of the data nodes"),
     ],
 )
 def test_job_with_wrong_password_names_the_credential_and_notifies_the_cause(deployment, workspace, job, wrong, field):
@@ -282,7 +275,6 @@ def test_job_with_wrong_password_names_the_credential_and_notifies_the_cause(dep
     assert ("the login" if job == "status" else "mymaster was not moved") in notification(run)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("job", ["status", "failover"])
 def test_job_without_redis_py_names_the_execution_environment(deployment, workspace, tmp_path, job):
     (tmp_path / "redis.py").write_text("raise ImportError('No module named redis')")
@@ -303,7 +295,6 @@ def assert_events_tell_everything(run: PlaybookRun) -> None:
     assert not any("censored" in str(event.get("event_data", {}).get("res")) for event in run.events)
 
 
-@pytest.mark.exhaustive
 def test_status_job_uses_vault_passwords_without_leaking_them(deployment: Deployment, workspace: Workspace) -> None:
     folder = workspace.folder / "vault"
     folder.mkdir()
@@ -345,7 +336,6 @@ def test_status_job_uses_vault_passwords_without_leaking_them(deployment: Deploy
     assert not leaks(workspace)
 
 
-@pytest.mark.exhaustive
 def test_job_without_credential_fails_and_names_missing_password(deployment: Deployment, workspace: Workspace) -> None:
     run = workspace.run("status.yml", survey("status", deployment))
     assert run.status == "failed"

@@ -59,7 +59,6 @@ def set_up(workspace: Workspace, awx: FakeAwx, **more: Any) -> PlaybookRun:
     return run
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("awx", ["/api/", "/api/controller/"], indirect=True)
 def test_documented_setup_command_creates_awx_objects_for_one_deployment(awx: FakeAwx, workspace: Workspace) -> None:
     status, by_hand = awx.named("job_templates")["Sentinel status"], [awx.named("credentials")["Root"]["id"]]
@@ -95,7 +94,6 @@ def test_documented_setup_command_creates_awx_objects_for_one_deployment(awx: Fa
     assert awx.belonging[status["url"], "credentials"] == by_hand, "setup.yml was given no credentials"
 
 
-@pytest.mark.exhaustive
 def test_setup_with_all_inventories_and_credentials_is_idempotent(awx: FakeAwx, workspace: Workspace) -> None:
     awx.make("credentials", {"name": "Sentinel", "credential_type": "Other"})
     more: dict[str, Any] = {
@@ -175,7 +173,6 @@ def test_setup_rerun_keeps_approvals_and_user_added_workflow_nodes_and_credentia
     assert "has no Galaxy credential" in run.stdout
 
 
-@pytest.mark.exhaustive
 def test_the_teams_get_their_roles_and_an_administrator_of_the_organization_can_rerun(
     awx: FakeAwx, workspace: Workspace
 ) -> None:
@@ -204,7 +201,6 @@ def test_the_teams_get_their_roles_and_an_administrator_of_the_organization_can_
     assert ("changed=0" in again.stdout, "encrypted data" in again.stdout) == (True, False), again.stdout
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("more", "cause"), [({}, "only a system administrator"), ({"approvers_team": "Aprovers"}, "has no team Aprovers")]
 )
@@ -216,7 +212,6 @@ def test_setup_without_admin_rights_or_with_unknown_team_fails_before_any_change
     assert (run.succeeded, cause in run.stdout, json.dumps(awx.items)) == (False, True, before), run.stdout
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("more", "cause"),
     [
@@ -241,7 +236,6 @@ def test_setup_with_bad_input_fails_with_one_error_before_any_change(
     assert (run.stdout.count("fatal:"), cause in run.stdout, json.dumps(awx.items)) == (1, True, before), run.stdout
 
 
-@pytest.mark.exhaustive
 def test_setup_accepts_credential_ids_multiple_vaults_and_unused_credential_names(
     awx: FakeAwx, workspace: Workspace
 ) -> None:
@@ -253,7 +247,6 @@ def test_setup_accepts_credential_ids_multiple_vaults_and_unused_credential_name
     assert awx.named("projects")[NAME]["credential"] == git
 
 
-@pytest.mark.exhaustive
 def test_setup_restores_previous_branch_when_project_update_fails(awx: FakeAwx, workspace: Workspace) -> None:
     awx.missing_branches = {""}
     assert "No job can start" in try_to_set_up(workspace, awx).stdout
@@ -266,7 +259,6 @@ def test_setup_restores_previous_branch_when_project_update_fails(awx: FakeAwx, 
     assert "keeps its earlier repository and branch" in run.stdout
 
 
-@pytest.mark.exhaustive
 def test_setup_rerun_restores_missing_workflow_link_and_keeps_machine_credential(
     awx: FakeAwx, workspace: Workspace
 ) -> None:

@@ -29,7 +29,6 @@ from lab.servers.deployment import TEMPORARY_VARIABLES
 CASE = {case.name: case for case in CASES}
 
 
-@pytest.mark.exhaustive
 def test_documented_bench_command_measures_switchovers_and_updates_docs_page(tmp_path: Path) -> None:
     server = find_server("redis-7.0")
     checkout, temporary = checkout_for_make(tmp_path, REAL), tmp_path / "temporary"
@@ -59,7 +58,6 @@ def test_documented_bench_command_measures_switchovers_and_updates_docs_page(tmp
 @pytest.mark.parametrize(
     "name", ["failover-to", "cluster", "ad-hoc", "idle", "blocked", "ioredis", "cluster-ioredis", "cluster-lettuce"]
 )
-@pytest.mark.exhaustive
 def test_benchmark_case_measures_write_pause_and_loses_no_writes(name: str) -> None:
     case = replace(CASE[name], server=find_server().name, idle_clients=min(CASE[name].idle_clients, 50))
     (move,) = moves([Turn(case)], COLLECTIONS, COLLECTIONS)
@@ -68,7 +66,6 @@ def test_benchmark_case_measures_write_pause_and_loses_no_writes(name: str) -> N
     assert move.pause_s
 
 
-@pytest.mark.exhaustive
 def test_cluster_benchmark_client_writes_to_measured_shard_and_detects_lost_writes() -> None:
     with Cluster(find_server()) as cluster, Application(CLUSTER_CLIENTS["ioredis"], cluster, ["single"]) as application:
         began_s = time.time()
@@ -80,7 +77,6 @@ def test_cluster_benchmark_client_writes_to_measured_shard_and_detects_lost_writ
     assert tally.lost >= 10
 
 
-@pytest.mark.exhaustive
 def test_benchmark_records_failures_and_stops_after_three_in_a_row(monkeypatch: pytest.MonkeyPatch) -> None:
     def never_ready(_deployment: Deployment, _timeout_s: float) -> None:
         raise LabError("not ready")

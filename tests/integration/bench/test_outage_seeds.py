@@ -20,7 +20,7 @@ SEEDS = {13: "master_restarts", 28: "promotion_by_hand"}
 
 
 @pytest.mark.timeout(300)
-@pytest.mark.parametrize("seed", [13, pytest.param(28, marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("seed", [13, 28])
 def test_deployment_has_working_master_after_seeded_outage_and_next_failover(seed: int, tmp_path: Path) -> None:
     plan = replace(plan_of(seed, [find_server().name]), reading_s=0, watch_s=12)
     assert plan.kind == SEEDS[seed]
@@ -29,7 +29,6 @@ def test_deployment_has_working_master_after_seeded_outage_and_next_failover(see
     assert not (plan.heals and verdict.lost_early)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.timeout(400)
 @pytest.mark.parametrize(("seed", "kind"), [(11, "links_lost_long_ago"), (65, "name_stops_resolving")])
 def test_following_status_advice_after_outage_keeps_unreplicated_writes(seed: int, kind: str, tmp_path: Path) -> None:

@@ -40,13 +40,7 @@ def waiting(deployment: Deployment) -> int:
     return int(deployment.master().command("INFO", "clients")["blocked_clients"])
 
 
-@pytest.mark.parametrize(
-    "server",
-    [
-        pytest.param(spec, marks=[pytest.mark.exhaustive] * (spec == "valkey-9.1"))
-        for spec in specs_to_test("redis-6.0", "redis-7.0", "valkey-9.1")
-    ],
-)
+@pytest.mark.parametrize("server", specs_to_test("redis-6.0", "redis-7.0", "valkey-9.1"))
 def test_idle_celery_and_rq_workers_survive_switchover_and_run_next_job(server: str) -> None:
     with Deployment(server, down_after_ms=_DOWN_AFTER_MS) as deployment, ExitStack() as stack:
         # Celery pops anew each second, and at its defaults it exits if a fence by settings refuses that pop. docs/reference/clients.md has the setting.
@@ -88,7 +82,6 @@ def celery_command(application: Application, folder: Path) -> Path:
     return folder
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["celery", "celery-5.5"])
 def test_documented_hooks_pause_and_resume_celery_around_switchover(
     name: str, workspace: Workspace, tmp_path: Path

@@ -155,7 +155,6 @@ def test_cached_inventory_is_used_until_cache_is_flushed(
     [{"master_names": ["beta"]}, {"address_map": {"10.0.0.1": "127.0.0.1"}}, {"deployments": [{"name": "shop"}]}],
     ids=["masters", "addresses", "deployments"],
 )
-@pytest.mark.exhaustive
 def test_cache_is_bypassed_when_source_options_change(
     edit: dict[str, Any], shared: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -166,7 +165,6 @@ def test_cache_is_bypassed_when_source_options_change(
 
 
 @pytest.mark.parametrize("nested", [False, True], ids=["beside the deployments", "in a deployment"])
-@pytest.mark.exhaustive
 def test_cache_is_bypassed_when_templated_sentinels_value_changes(
     nested: bool, shared: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -266,7 +264,6 @@ def test_inventory_warns_about_unreachable_servers_and_still_lists_groups(
         "certificate without key",
     ],
 )
-@pytest.mark.exhaustive
 def test_unusable_inventory_source_fails_with_reason_and_no_secrets(
     options: dict[str, Any],
     environment: dict[str, str],
@@ -305,7 +302,6 @@ def five() -> Iterator[dict[str, Deployment]]:
         }
 
 
-@pytest.mark.exhaustive
 def test_five_deployments_with_same_master_name_get_separate_groups(
     five: dict[str, Deployment], workspace: Workspace, tmp_path: Path
 ) -> None:

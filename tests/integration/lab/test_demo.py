@@ -97,7 +97,6 @@ def test_demo_loses_writes_with_plain_failover_and_none_with_switchover(
 
 
 @pytest.mark.timed
-@pytest.mark.exhaustive
 def test_demo_shows_long_write_gap_for_plain_failover_and_short_for_switchover(
     shown: subprocess.CompletedProcess[str],
 ) -> None:
@@ -109,7 +108,6 @@ def test_demo_shows_long_write_gap_for_plain_failover_and_short_for_switchover(
 
 
 @pytest.mark.timed
-@pytest.mark.exhaustive
 def test_demo_timeline_lists_switchover_steps_in_order(shown: subprocess.CompletedProcess[str]) -> None:
     steps = ["acknowledges no more writes", "is a replica now", "SENTINEL FAILOVER, to", TOLD, "is a master"]
     timeline = shown.stdout[shown.stdout.index("What our run did") :]
@@ -134,7 +132,6 @@ def test_demo_leaves_no_files_or_processes(temporary: Path) -> None:
     assert command_lines_with(str(temporary)) == []
 
 
-@pytest.mark.exhaustive
 def test_demo_interrupted_during_ansible_run_leaves_no_files_or_processes(tmp_path: Path) -> None:
     process = subprocess.Popen(
         [sys.executable, "-m", "lab.demo"],

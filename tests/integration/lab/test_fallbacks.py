@@ -46,7 +46,6 @@ def test_server_download_prefers_requested_version_and_falls_back_to_newer(
     assert find_server("redis-6.2").version[:2] == found
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("spec", ["redis-7.0", "valkey-9.1"])
 def test_server_is_installed_from_conda_forge_when_debian_mirror_is_unavailable(
     spec: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch

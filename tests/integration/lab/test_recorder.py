@@ -278,7 +278,6 @@ def closed(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Deploymen
 
 
 @pytest.mark.parametrize("client", CLIENTS)
-@pytest.mark.exhaustive
 def test_writers_connect_with_passwords_and_tls(closed: tuple[Deployment, Access], client: Client) -> None:
     deployment, access = closed
     with recorder_of(deployment, client=client, access=access) as recorder:
@@ -305,7 +304,6 @@ def test_closing_recorder_early_stops_writer_process(shared: Deployment) -> None
 
 
 @pytest.mark.parametrize("client", CLIENTS)
-@pytest.mark.exhaustive
 def test_writers_exit_when_parent_process_is_killed(shared: Deployment, tmp_path: Path, client: Client) -> None:
     master = shared.master()
     program = (

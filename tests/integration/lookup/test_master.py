@@ -80,7 +80,6 @@ def test_lookup_options_override_environment(shared: Deployment, workspace: Work
     assert look_up(workspace, shared, words, REDIS_SENTINELS="127.0.0.1:1") == [shared.master("alpha").address]
 
 
-@pytest.mark.exhaustive
 def test_lookup_requires_majority_of_sentinels(shared: Deployment, workspace: Workspace) -> None:
     first, second, third = shared.sentinels
     address = shared.master("alpha").address
@@ -137,7 +136,6 @@ def test_lookup_error_lists_answers_of_disagreeing_sentinels(shared: Deployment,
     ],
     ids=["unknown", "no name", "nobody there", "wrong password", "no address", "key without certificate"],
 )
-@pytest.mark.exhaustive
 def test_lookup_fails_with_reason_on_bad_input_or_connection_error(
     words: str, environment: dict[str, str], said: str, shared: Deployment, workspace: Workspace
 ) -> None:

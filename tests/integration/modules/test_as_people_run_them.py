@@ -15,7 +15,7 @@ import pytest
 from lab import Deployment, LabError, Process, find_server
 from lab.faults.node_faults import fill_with_keys
 from lab.runners.modules import run_module
-from lab.servers.binaries import MAIN_SPECS, known_specs, specs_to_test
+from lab.servers.binaries import known_specs, specs_to_test
 from lab.servers.deployment import ServerPlacement
 from lab.servers.files import edit_config_file
 from lab.servers.loadable_modules import build_module
@@ -26,10 +26,9 @@ SAVING = ["save 3600 1"]
 QUICK = {"down_after_ms": 2000, "failover_timeout_ms": 5000}
 
 
-def servers(*usual: str, since: str = "") -> list[Any]:
-    """Every server, or those from Redis `since` on. All but the usual ones are exhaustive."""
-    specs = [it for it in specs_to_test(*known_specs()) if not it.startswith("redis") or it >= f"redis-{since}"]
-    return [it if it in usual else pytest.param(it, marks=pytest.mark.exhaustive) for it in specs]
+def servers(since: str = "") -> list[str]:
+    """Every server, or those from Redis `since` on."""
+    return [it for it in specs_to_test(*known_specs()) if not it.startswith("redis") or it >= f"redis-{since}"]
 
 
 def ask(deployment: Deployment, module: str, **options: Any) -> dict[str, Any]:
@@ -60,7 +59,7 @@ def assert_fails_over(deployment: Deployment, also_killed: list[Process]) -> Non
     deployment.wait_for(lambda: deployment.master() is not old, 60, "a failover")
 
 
-@pytest.mark.parametrize("server", servers(*MAIN_SPECS))
+@pytest.mark.parametrize("server", servers())
 def test_healthy_deployment_has_no_findings_or_warnings(server: str) -> None:
     # Before 7.0 a server cannot choose the source address of its connections, so it must announce its own.
     def node(place: ServerPlacement) -> list[str]:
@@ -88,7 +87,6 @@ def test_sentinel_majority_on_host_of_new_master_causes_placement_warning() -> N
         assert found["name"] not in findings(deployment, phase="after")
 
 
-@pytest.mark.exhaustive
 def test_moving_sentinel_to_third_host_clears_placement_warning_and_allows_failover() -> None:
     with (
         Deployment("redis-7.0", host=(A, B, A), replicas=1, node_config=SAVING, **QUICK) as deployment,
@@ -129,7 +127,6 @@ def test_master_without_persistence_gets_warning_with_working_remedy() -> None:
         assert crash_and_return(deployment) == [keys] * 3
 
 
-@pytest.mark.exhaustive
 def test_master_reboot_down_after_period_does_not_prevent_loss_after_empty_restart() -> None:
     lines = ["sentinel master-reboot-down-after-period {name} 100"]
     with Deployment("redis-7.0", sentinel_master_config=lines) as deployment:
@@ -151,7 +148,6 @@ def test_drain_plan_warns_when_host_outage_would_break_min_replicas_to_write() -
         assert warnings(ask(deployment, "failover", check_mode=True)) == "", "no host is to be left"
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("server", specs_to_test(*known_specs()))
 def test_loadmodule_in_included_file_warns_only_where_restart_would_fail(server: str, tmp_path: Path) -> None:
     build_module(tmp_path)
@@ -177,7 +173,7 @@ def test_loadmodule_in_included_file_warns_only_where_restart_would_fail(server:
         assert "included_users" not in findings(deployment)
 
 
-@pytest.mark.parametrize("server", servers("redis-7.0", since="7.0"))
+@pytest.mark.parametrize("server", servers(since="7.0"))
 def test_modules_on_the_command_line_get_a_warning_whose_remedy_survives_a_failover(
     server: str, tmp_path: Path
 ) -> None:
@@ -219,7 +215,7 @@ def test_modules_on_the_command_line_get_a_warning_whose_remedy_survives_a_failo
         assert "module_arguments" not in findings(deployment, patience=0)
 
 
-@pytest.mark.parametrize("server", servers("redis-8.2", since="7.0"))
+@pytest.mark.parametrize("server", servers(since="7.0"))
 def test_node_with_inline_modules_restarts_after_the_remedy_of_config_file(server: str, tmp_path: Path) -> None:
     build_module(tmp_path / "modules", "ReJSON")
     with Deployment(server, sentinels=1, replicas=1) as deployment:
@@ -241,7 +237,7 @@ def test_node_with_inline_modules_restarts_after_the_remedy_of_config_file(serve
         assert "ReJSON" in str(node.command("MODULE", "LIST"))
 
 
-@pytest.mark.parametrize("server", servers("redis-7.0"))
+@pytest.mark.parametrize("server", servers())
 def test_only_modules_on_the_command_line_get_the_warning(server: str, tmp_path: Path) -> None:
     build_module(tmp_path / "modules")
     module = f"{tmp_path}/modules/idle.so"
@@ -302,7 +298,6 @@ def test_masters_with_different_passwords_need_shared_acl_user_or_separate_runs(
             assert run_module("drain", **drain, **password)["masters"][0]["error"] == "avoid_leaves_nobody"
 
 
-@pytest.mark.exhaustive
 def test_redis_5_master_is_refused_by_default_but_upgradable_with_plain_strategy() -> None:
     new = find_server("redis-7.0")
     with Deployment("redis-5.0", sentinel_server=new) as deployment:
@@ -340,8 +335,8 @@ def test_replica_in_protected_mode_blocks_switchover_with_working_remedy() -> No
         deployment.wait_for(lambda: not findings(deployment), 30, "no finding")
 
 
-@pytest.mark.parametrize("may_name", ["", pytest.param("+client|setname", marks=pytest.mark.exhaustive)])
-@pytest.mark.parametrize("server", servers("redis-7.0", since="7"))
+@pytest.mark.parametrize("may_name", ["", "+client|setname"])
+@pytest.mark.parametrize("server", servers(since="7"))
 def test_outdated_sentinel_pass_is_reported_and_remedy_restores_failover(server: str, may_name: str) -> None:
     lines = [
         f"user default on nopass -@all allchannels +ping +publish {may_name}",

@@ -24,7 +24,6 @@ def libfaketime(tmp_path: Path) -> Path:
     return next((tmp_path / "unpacked").rglob("libfaketimeMT.so.1"))
 
 
-@pytest.mark.exhaustive
 def test_replica_with_clock_ahead_is_promoted_only_on_request_and_not_reported_lossless(libfaketime: Path) -> None:
     with Deployment("redis-8.2", down_after_ms=20_000) as deployment:
         deployment.ask_every_second()

@@ -176,7 +176,7 @@ def test_cordon_with_bad_input_fails_without_changes(
     assert priorities(deployment) == before
 
 
-@pytest.mark.parametrize("server", ["valkey-9.1", pytest.param("redis-6.0", marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("server", ["valkey-9.1", "redis-6.0"])
 def test_sentinel_promotes_a_cordoned_replica_only_if_no_other_is_left(server: str) -> None:
     # After a split vote the Sentinels try again when twice the failover-timeout has passed.
     with Deployment(server, host=HOSTS, down_after_ms=2000, failover_timeout_ms=5000) as deployment:

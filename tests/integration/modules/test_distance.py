@@ -29,7 +29,7 @@ def first_replica_preferred(place: ServerPlacement) -> list[str]:
 
 
 @pytest.mark.timed
-@pytest.mark.parametrize("only_one_sentinel", [False, pytest.param(True, marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("only_one_sentinel", [False, True])
 def test_far_module_promotes_and_forecasts_its_pause(only_one_sentinel: bool) -> None:
     with Deployment(down_after_ms=10_000) as deployment:
         far = deployment.sentinel_addresses[-1:] if only_one_sentinel else None
@@ -103,7 +103,6 @@ def test_headline_names_both_pauses_if_sentinel_promotes_on_an_avoided_host() ->
 
 
 @pytest.mark.timed
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("moment", ["announced", "promote"])
 def test_result_is_true_after_a_stall_until_sentinel_is_about_to_fail_over(moment: str) -> None:
     """Sentinel asks for the role 20 s and 30 s after it first saw a replica, and calls that down after 25 s."""

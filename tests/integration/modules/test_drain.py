@@ -208,7 +208,6 @@ def test_sentinel_death_during_drain_loses_no_writes_and_rerun_finishes(
     assert host not in hosts_of(three_hosts).values()
 
 
-@pytest.mark.exhaustive
 def test_drain_with_coordinated_strategy_switches_all_masters() -> None:
     with Deployment("valkey-9.1", masters=NAMES[:3], replicas=1, host=(A, B, C)) as deployment:
         result = drain(deployment, A, strategy="coordinated")

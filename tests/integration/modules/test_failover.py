@@ -148,7 +148,6 @@ def test_switchover_loses_no_lua_script_writes(server: str) -> None:
     assert lost == 0
 
 
-@pytest.mark.exhaustive
 def test_reconnecting_lua_client_loses_no_writes_when_sentinel_promotes_on_redis_6_0() -> None:
     with Deployment("redis-6.0") as deployment, ScriptWriter(deployment, reconnects=True) as writer:
         options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", "promotion": "sentinel"}

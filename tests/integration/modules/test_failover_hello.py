@@ -109,9 +109,7 @@ def test_promotion_is_left_to_sentinel_when_one_sentinel_denies_publish(number: 
         assert_all_name_the_master(deployment)
 
 
-@pytest.mark.parametrize(
-    "promotion", ["auto", pytest.param("program", marks=[pytest.mark.timed, pytest.mark.exhaustive])]
-)
+@pytest.mark.parametrize("promotion", ["auto", pytest.param("program", marks=pytest.mark.timed)])
 def test_client_reconfig_script_gets_leader_role_only_when_sentinel_promotes(tmp_path: Path, promotion: str) -> None:
     script, calls = tmp_path / "reconfig.sh", tmp_path / "calls"
     # Sentinel's arguments: name, role, state, from address, to address.
@@ -154,7 +152,6 @@ def mixed(older: str, newer: str, leads: str) -> Iterator[Deployment]:
 @pytest.mark.parametrize(("older", "newer"), [("redis-6.0", "redis-7.0"), ("redis-7.0", "valkey-9.1")])
 @pytest.mark.parametrize("leads", ["older", "newer"])
 @pytest.mark.timed
-@pytest.mark.exhaustive
 def test_switchover_is_lossless_with_mixed_sentinel_versions(older: str, newer: str, leads: str) -> None:
     with mixed(older, newer, leads) as deployment:
         with load(deployment) as recorder:
@@ -246,7 +243,6 @@ def test_switchover_is_incomplete_when_one_sentinel_cannot_resolve_new_master(se
 
 
 @pytest.mark.timed
-@pytest.mark.exhaustive
 def test_min_sentinels_allows_switchover_with_two_of_five_sentinels_unreachable() -> None:
     with Deployment(replicas=2, sentinels=5) as deployment:
         deployment.ask_every_second()

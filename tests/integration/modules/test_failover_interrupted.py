@@ -484,7 +484,6 @@ def test_switchover_does_not_wait_for_leader_sentinel_to_leave_tilt(promotion: s
     )
 
 
-@pytest.mark.exhaustive
 @pytest.mark.timed
 def test_module_promotes_before_leader_sentinel_reaches_simulated_crash() -> None:
     """The leader would crash in its third tick. The module is done before that."""

@@ -47,7 +47,6 @@ def move(deployment: Deployment, actions: dict[str, Any] | None = None, **option
     return result
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("delay_ms", [40, 300])
 def test_slow_disk_is_reported_and_raises_write_pause_estimate(tmp_path: Path, delay_ms: int) -> None:
     with Deployment(with_slow_fsync(tmp_path, delay_ms)) as deployment:

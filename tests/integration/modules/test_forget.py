@@ -89,7 +89,7 @@ def test_forget_removes_dead_servers_by_resetting_one_sentinel_at_a_time(server)
         assert forget(deployment, **options)["changed"] is False
 
 
-@pytest.mark.parametrize("count", [3, pytest.param(50, marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("count", [3, 50])
 def test_forget_waits_for_rediscovery_once_per_sentinel_not_per_master(count):
     names = [f"m{number}" for number in range(count)]
     with Deployment("redis-7.0", masters=names, host=(A, B, C), **PATIENT) as deployment:
@@ -184,7 +184,7 @@ def test_forget_removes_stale_address_of_replica_listed_twice():
         assert [listed_by_sentinel(it, kinds=["REPLICAS"]) for it in deployment.sentinels] == [{second}] * 3
 
 
-@pytest.mark.parametrize("done", [1, *(pytest.param(it, marks=pytest.mark.exhaustive) for it in (0, 2, 3))])
+@pytest.mark.parametrize("done", [1, 0, 2, 3])
 def test_master_death_during_forget_stops_resets_and_failover_stays_possible(done):
     """Sentinel fails over, unless it elects the one that was just reset. Then the remedy of the result does it."""
     with Deployment("redis-7.0", down_after_ms=5000) as deployment:
@@ -242,7 +242,6 @@ def test_forget_removes_node_of_another_deployment_without_reconfiguring_it(quic
         assert (stranger.command("ROLE")[2], stranger.command("GET", "their")) == (other_master.port, "data")
 
 
-@pytest.mark.exhaustive
 def test_forget_removes_stale_run_id_of_restarted_sentinel():
     with Deployment("redis-6.0", **PATIENT) as deployment:
         *others, renewed = deployment.sentinels

@@ -10,15 +10,12 @@ import os
 import subprocess
 from pathlib import Path
 
-import pytest
-
 from lab import Deployment
 from lab.checkout import COLLECTIONS
 from lab.faults.command_proxy import CommandFaultProxy
 from lab.runners.modules import MODULES, PYTHON, environment_of_modules
 
 
-@pytest.mark.exhaustive
 def test_switchover_finishes_when_terminal_hangs_up_during_write_pause(tmp_path: Path) -> None:
     sshd, terminal = os.openpty()
     with Deployment(replicas=1) as deployment:

@@ -137,10 +137,7 @@ def complaints_by_seed(deployment: Deployment, seeds: Iterable[int]) -> dict[int
     [
         ("redis-6.0", 3),
         ("redis-7.0", 3),
-        *(
-            pytest.param(server, 50, marks=pytest.mark.exhaustive)
-            for server in ("redis-6.0", "redis-6.2", "redis-7.0", "redis-8.2", "valkey-9.1")
-        ),
+        *((server, 50) for server in ("redis-6.0", "redis-6.2", "redis-7.0", "redis-8.2", "valkey-9.1")),
     ],
 )
 def test_identical_nodes_with_random_acl_users_and_settings_get_no_findings(server: str, seeds: int) -> None:
@@ -171,7 +168,6 @@ SETUPS: dict[str, tuple[dict[str, Any], dict[str, Any]]] = {
 }
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("server", ["redis-6.0", "redis-7.0", "valkey-9.1"])
 @pytest.mark.parametrize("name", SETUPS)
 def test_common_healthy_setup_gets_no_findings(name: str, server: str) -> None:

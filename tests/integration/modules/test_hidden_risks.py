@@ -14,7 +14,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.notes imp
 from lab import Deployment
 from lab.faults.broken_deployments import write_keys
 from lab.faults.command_proxy import CommandFaultProxy
-from lab.faults.outages import deployment_with_default_timers, exhaustive, module_arguments, shorten_down_after
+from lab.faults.outages import deployment_with_default_timers, module_arguments, shorten_down_after
 from lab.faults.unwritable_config import unwritable_files
 from lab.runners.modules import RunningModule, run_module
 from lab.servers.queries import config_get, info, keys_of, reported_master
@@ -92,7 +92,6 @@ def test_after_a_killed_switchover_sentinel_does_not_promote_a_stale_second_choi
         assert keys_of(master) == keys
 
 
-@exhaustive
 @pytest.mark.parametrize("may_set", [True, False])
 def test_stale_non_target_replica_does_not_block_switchover_and_keeps_its_priority(may_set: bool) -> None:
     with deployment_with_default_timers(node_config=ranked) as deployment:

@@ -92,7 +92,6 @@ def test_modules_need_no_extra_options_when_only_servers_resolve_master_hostname
         switch(deployment, a)
 
 
-@pytest.mark.exhaustive
 def test_inventory_lists_replicas_announcing_hostnames_only_once(workspace: Workspace, tmp_path: Path) -> None:
     with by_name(tmp_path, announce=True) as deployment:
         found = list_inventory(
@@ -249,7 +248,7 @@ def test_master_with_unannounced_unresolvable_hostname_gets_warning_and_address_
         assert any(note.startswith("warning: Sentinel knows the master as") for note in notes), notes
 
 
-@pytest.mark.parametrize("names_the_address", [True, pytest.param(False, marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("names_the_address", [True, False])
 @pytest.mark.parametrize("server", SERVERS)
 def test_remedy_for_old_master_listed_by_both_hostname_and_ip_enables_failback(
     server: str, names_the_address: bool, tmp_path: Path

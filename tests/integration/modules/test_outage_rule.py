@@ -22,7 +22,6 @@ from lab.faults.outages import (
     assert_fully_recovered,
     cut_replication_link,
     deployment_with_default_timers,
-    exhaustive,
     kill_master_and_await_failover,
     make_split_brain,
     master_status,
@@ -89,8 +88,7 @@ def test_status_and_recover_advise_restarting_dead_master_with_unreplicated_writ
 
 
 @on_every_version
-@pytest.mark.parametrize("newest", ["replicas", pytest.param("snapshot", marks=exhaustive)])
-@pytest.mark.ci
+@pytest.mark.parametrize("newest", [pytest.param("replicas", marks=pytest.mark.ci), "snapshot"])
 def test_advised_restart_of_rdb_only_master_lets_recover_keep_newest_data(spec: str, newest: str) -> None:
     with deployment_with_default_timers(spec, quorum=3) as deployment:
         a, b, c = deployment.nodes()

@@ -133,13 +133,7 @@ def by_module(deployment: Deployment) -> None:
 
 
 @pytest.mark.timed
-@pytest.mark.parametrize(
-    "server",
-    [
-        pytest.param(spec, marks=[pytest.mark.exhaustive] * (spec != "redis-7.0"))
-        for spec in specs_to_test("redis-6.0", "redis-7.0", "redis-8.2", "valkey-9.1")
-    ],
-)
+@pytest.mark.parametrize("server", specs_to_test("redis-6.0", "redis-7.0", "redis-8.2", "valkey-9.1"))
 def test_docs_list_every_client_visible_difference_from_sentinel_failover(server: str) -> None:
     theirs, ours = watch(server, by_sentinel), watch(server, by_module)
     found = differences(theirs, ours)

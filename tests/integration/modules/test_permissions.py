@@ -90,13 +90,7 @@ def fail_over(deployment: Deployment, **options: Any) -> dict[str, Any]:
     )
 
 
-@pytest.mark.parametrize(
-    "server",
-    [
-        it if it == "redis-7.0" else pytest.param(it, marks=pytest.mark.exhaustive)
-        for it in specs_to_test(*known_specs())
-    ],
-)
+@pytest.mark.parametrize("server", specs_to_test(*known_specs()))
 def test_recommended_acl_lets_switchover_detect_user_missing_on_replica(server: str) -> None:
     users = {"node_config": [f"user {' '.join(FULL_NODE_USER)}"]}
     login = {"redis_username": "failover", "redis_password": "PASSWORD"}
@@ -187,7 +181,6 @@ def test_promotion_is_left_to_sentinel_without_pubsub_permissions(deployment: De
 
 @pytest.mark.parametrize("missing", DISPENSABLE)
 @pytest.mark.timed
-@pytest.mark.exhaustive
 def test_switchover_succeeds_without_optional_sentinel_permissions(deployment: Deployment, missing: str) -> None:
     deployment.wait_ready()
     allow(deployment.nodes(), NODE_USER)

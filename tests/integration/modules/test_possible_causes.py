@@ -116,9 +116,7 @@ def test_full_resync_of_an_old_master_that_ended_ahead_gets_no_backlog_advice() 
     assert [("ended ahead" in it, "repl-backlog-size" in it) for it in (note, remedy)] == [(True, False)] * 2
 
 
-@pytest.mark.parametrize(
-    "setting", ["bind-source-addr", pytest.param("replica-announce-ip", marks=pytest.mark.exhaustive)]
-)
+@pytest.mark.parametrize("setting", ["bind-source-addr", "replica-announce-ip"])
 def test_remedy_works_for_an_upgraded_replica_that_connects_from_another_address(setting: str) -> None:
     with Deployment("redis-6.0", sentinel_server="redis-7.0", host=HOSTS, sentinels=1) as deployment:
         deployment.ask_every_second()

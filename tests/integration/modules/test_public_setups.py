@@ -61,7 +61,6 @@ EXPECTED = {
     ),
     "valkey-compose-short-timeout": NO_FILE,
 }
-MAIN = ("role-announces-names", "compose-acl-users", "compose-published-ports")
 
 
 def names_of(findings: list[dict[str, Any]]) -> str:
@@ -111,9 +110,7 @@ def first_run(deployment: CustomDeployment) -> FirstRun:
     return FirstRun(names_of(findings), " ".join(sorted({*fixes, *added})), " ".join(outcomes), names_of(status()))
 
 
-@pytest.mark.parametrize(
-    "name", [pytest.param(it, marks=() if it in MAIN else pytest.mark.exhaustive) for it in SETUPS]
-)
+@pytest.mark.parametrize("name", SETUPS)
 def test_status_dry_run_switchover_and_failback_work_on_published_configs(name: str) -> None:
     with CustomDeployment(SETUPS[name]) as deployment, deployment.losing_no_write():
         seen = first_run(deployment)
@@ -134,7 +131,6 @@ def test_unannounced_replica_is_reported_even_if_its_hostname_does_not_resolve()
     assert any(it["name"] == "known_replicas" and "node-2.test" in it["detail"] for it in row["findings"]), row
 
 
-@pytest.mark.exhaustive
 def test_replica_is_eligible_right_after_first_connecting_to_master() -> None:
     """An immediate failback sometimes meets this state on Redis 6.0. A wrong password makes it last long enough."""
     with CustomDeployment(SETUPS["role-min-replicas"]) as deployment:
@@ -154,7 +150,6 @@ def test_replica_is_eligible_right_after_first_connecting_to_master() -> None:
     assert result["outcome"] == "planned", result["msg"]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["role-announces-names", "compose-acl-users", "valkey-compose-short-timeout"])
 def test_status_switchover_and_failback_playbooks_work_on_published_configs(name: str, workspace: Workspace) -> None:
     with CustomDeployment(SETUPS[name]) as deployment, deployment.losing_no_write():

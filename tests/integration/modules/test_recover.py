@@ -154,7 +154,6 @@ def test_recover_makes_node_with_newest_data_master(name: str) -> None:
         break_and_recover(deployment, name)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize("spec", VERSIONS)
 def test_recover_repairs_every_broken_state_and_sentinels_do_not_undo_it(spec: str) -> None:
@@ -210,8 +209,7 @@ def test_recover_leaves_healthy_master_and_nodes_of_other_masters_unchanged() ->
         assert not [name for it in theirs for name in it.command("INFO", "commandstats") if ORDERS.fullmatch(name)]
 
 
-@pytest.mark.parametrize("spec", ["redis-7.0", pytest.param("redis-6.0", marks=pytest.mark.exhaustive)])
-@pytest.mark.smoke
+@pytest.mark.parametrize("spec", [pytest.param("redis-7.0", marks=pytest.mark.smoke), "redis-6.0"])
 def test_recover_stops_when_second_master_accepts_write_after_planning(spec: str) -> None:
     """The first decision needs no accept_loss: the second master is empty. On Redis 6.0 a script writes even after the fence."""
     with deployment_with_passive_sentinels(spec) as deployment:
@@ -232,7 +230,6 @@ def test_recover_stops_when_second_master_accepts_write_after_planning(spec: str
         assert [it.command("SET", "writable", 1) for it in (a, b)] == [True, True]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize(
     ("name", "spec"),
@@ -324,7 +321,6 @@ def test_recover_works_with_documented_acl_and_checks_permissions_before_changin
         assert_recovered(deployment, state)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("spec", VERSIONS)
 def test_recover_repoints_single_sentinel_without_adding_phantom_peer(spec: str) -> None:
     """The replicas serve no stale data, and so refuse most commands."""
@@ -418,7 +414,6 @@ class Servers:
         self._deployment.wait_for(have_caught_up, 60, "the replicas")
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(50))
 def test_recover_after_random_faults_leaves_one_master_and_discards_only_with_accept_loss(seed: int) -> None:
     with deployment_with_passive_sentinels(VERSIONS[seed % len(VERSIONS)]) as deployment:

@@ -198,7 +198,6 @@ def test_data_comparison_reports_replica_unreadable_with_serve_stale_data_off(no
     assert "replica-serve-stale-data" in compared([a, b]).unread[at(a)]
 
 
-@pytest.mark.exhaustive
 def test_data_comparison_works_across_versions_and_counts_module_types_as_unknown() -> None:
     with Deployment("redis-6.0", masters=("a", "b", "c"), replicas=0, sentinels=0) as deployment:
         a, b, c = nodes = deployment.processes

@@ -22,7 +22,6 @@ from lab.faults.outages import (
     assert_next_failover_loses_nothing,
     config_set_lines,
     deployment_with_default_timers,
-    exhaustive,
     kill_master_and_await_failover,
     load_slowly,
     make_split_brain,
@@ -40,7 +39,6 @@ from lab.servers.files import delete_snapshot, edit_config_file
 from lab.servers.queries import NAME, config_get, info, keys_of, reported_master
 
 
-@exhaustive
 @on_every_version
 def test_recover_does_not_replace_unreachable_master_before_sentinels_mark_it_down(spec: str) -> None:
     with deployment_with_default_timers(spec, down_after_ms=120_000) as deployment, blackhole_address() as nowhere:
@@ -56,7 +54,6 @@ def test_recover_does_not_replace_unreachable_master_before_sentinels_mark_it_do
         assert_fully_recovered(deployment, a, keys)
 
 
-@exhaustive
 @on_every_version
 def test_accept_loss_replaces_possibly_partitioned_master_only_after_replicas_restarted(spec: str) -> None:
     with (
@@ -78,9 +75,7 @@ def test_accept_loss_replaces_possibly_partitioned_master_only_after_replicas_re
 
 
 @on_every_version
-@pytest.mark.parametrize(
-    "kind", ["job queue", *(pytest.param(it, marks=exhaustive) for it in ("unreadable", "min-replicas", "loading"))]
-)
+@pytest.mark.parametrize("kind", ["job queue", "unreadable", "min-replicas", "loading"])
 def test_recover_keeps_master_that_restarted_from_aof(spec: str, kind: str) -> None:
     """Keys that may not be read stand for more keys than the comparison can read in time."""
     with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:
@@ -101,7 +96,6 @@ def test_recover_keeps_master_that_restarted_from_aof(spec: str, kind: str) -> N
         assert_next_failover_loses_nothing(deployment, a, [b, c])
 
 
-@exhaustive
 @on_every_version
 def test_recover_after_forced_failover_blocks_resync_of_only_diverged_old_master(spec: str) -> None:
     with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:
@@ -127,7 +121,6 @@ def test_recover_after_forced_failover_blocks_resync_of_only_diverged_old_master
         assert keys_of(a) == of_a
 
 
-@exhaustive
 @pytest.mark.parametrize(
     ("spec", "is_restricted", "has_tls"),
     [
@@ -164,7 +157,6 @@ def test_recover_lets_returning_old_master_without_new_writes_rejoin(
         assert_next_failover_loses_nothing(deployment, b, [a])
 
 
-@exhaustive
 def test_recover_leaves_restarted_replica_unchanged_after_resetstat_on_master() -> None:
     with deployment_with_default_timers(node_config=lambda place: APPEND_ONLY * (place.index > 0)) as deployment:
         a, b, c = deployment.nodes()
@@ -178,7 +170,6 @@ def test_recover_leaves_restarted_replica_unchanged_after_resetstat_on_master() 
         assert (result["outcome"], result["changed"]) == ("unchanged", False), result
 
 
-@exhaustive
 @on_every_version
 def test_recover_protects_replica_when_emptied_master_has_same_keys_with_new_values(spec: str) -> None:
     with deployment_with_default_timers(spec, replicas=1) as deployment:
@@ -215,8 +206,7 @@ def restart_master_empty(deployment: Deployment, *settings: str, noticed_after_s
     return a, keys
 
 
-@pytest.mark.parametrize("noticed_after_s", [pytest.param(0, marks=exhaustive), pytest.param(1, marks=exhaustive), 5])
-@pytest.mark.ci
+@pytest.mark.parametrize("noticed_after_s", [0, 1, pytest.param(5, marks=pytest.mark.ci)])
 def test_recover_protects_replica_data_when_master_restarts_empty_and_takes_writes(noticed_after_s: int) -> None:
     with deployment_with_default_timers() as deployment:
         a, keys = restart_master_empty(deployment, "appendonly yes", noticed_after_s=noticed_after_s)
@@ -228,7 +218,6 @@ def test_recover_protects_replica_data_when_master_restarts_empty_and_takes_writ
         assert keys_of(deployment.process(refused["held"][0])) == keys
 
 
-@exhaustive
 def test_recover_refusal_urges_action_when_emptied_master_takes_new_writes() -> None:
     with deployment_with_default_timers() as deployment:
         a, keys = restart_master_empty(deployment)
@@ -245,7 +234,6 @@ def test_recover_refusal_urges_action_when_emptied_master_takes_new_writes() -> 
         )
 
 
-@exhaustive
 @on_every_version
 def test_recover_after_staggered_reboot_protects_newer_data_of_late_returning_master(spec: str) -> None:
     with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:
@@ -280,7 +268,6 @@ def test_recover_after_staggered_reboot_protects_newer_data_of_late_returning_ma
         assert (recover(deployment)["held"], keys_of(a)) == ([a.address], keys)
 
 
-@exhaustive
 def test_recover_on_redis_6_0_warns_that_rdb_save_defeats_resync_protection() -> None:
     with deployment_with_default_timers("redis-6.0", node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
@@ -294,7 +281,6 @@ def test_recover_on_redis_6_0_warns_that_rdb_save_defeats_resync_protection() ->
         assert any(note.startswith("warning") and "CONFIG SET save" in note for note in result["notes"]), result
 
 
-@exhaustive
 def test_nodes_option_finds_node_held_against_resync_after_sentinel_reset() -> None:
     with deployment_with_default_timers(sentinel_master_config=NO_ROLE_CHANGES) as deployment:
         a, b, _c = deployment.nodes()
@@ -307,7 +293,6 @@ def test_nodes_option_finds_node_held_against_resync_after_sentinel_reset() -> N
         assert run_printed_recover(found["msg"])["held"] == []
 
 
-@exhaustive
 @pytest.mark.parametrize("spec", ["redis-7.0", "redis-8.2", "valkey-9.1"])
 def test_data_comparison_preserves_key_idle_times_or_warns(spec: str) -> None:
     with deployment_with_default_timers(
@@ -322,7 +307,6 @@ def test_data_comparison_preserves_key_idle_times_or_warns(spec: str) -> None:
         assert is_noted or a.command("OBJECT", "IDLETIME", "common:0") >= 4
 
 
-@exhaustive
 def test_recover_detects_and_merges_separate_masters_each_with_own_sentinel() -> None:
     with ExitStack() as stack:
         parts = [stack.enter_context(Deployment(replicas=0, sentinels=1)) for _host in range(3)]
@@ -336,7 +320,6 @@ def test_recover_detects_and_merges_separate_masters_each_with_own_sentinel() ->
         assert [keys_of(node) for node in nodes] == keys
 
 
-@exhaustive
 def test_documented_removal_of_another_deployments_master_keeps_its_data() -> None:
     with deployment_with_default_timers("redis-7.0", sentinel_master_config=NO_ROLE_CHANGES) as deployment:
         a, b, c = deployment.nodes()

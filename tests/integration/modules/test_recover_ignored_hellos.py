@@ -17,7 +17,7 @@ import pytest
 from lab import Deployment, Process
 from lab.faults.broken_deployments import DOWN_AFTER_MS, start_as_master_or_replica, write_keys
 from lab.faults.latency import LatencyProxy, ProxiedConnection, TrafficHook
-from lab.faults.outages import exhaustive, kill_master_and_await_failover, on_every_version
+from lab.faults.outages import kill_master_and_await_failover, on_every_version
 from lab.runners.modules import run_module
 from lab.runners.remedies import first_printed_command
 from lab.servers.files import edit_config_file
@@ -138,13 +138,12 @@ def test_remedy_for_ignored_hellos_finishes_recovery_and_keeps_sentinel_settings
 
 
 @pytest.mark.timeout(300)
-@pytest.mark.parametrize("option", ["notification-script", pytest.param("client-reconfig-script", marks=exhaustive)])
+@pytest.mark.parametrize("option", ["notification-script", "client-reconfig-script"])
 def test_remedy_for_ignored_hellos_avoids_sentinel_remove_when_scripts_are_configured(option: str) -> None:
     with with_password(None, f"sentinel {option} {{name}} {shutil.which('true')}") as deployment:
         assert "SENTINEL REMOVE" not in assert_remedy_finishes(deployment)
 
 
-@exhaustive
 @pytest.mark.timeout(400)
 def test_sentinel_down_during_recovery_does_not_restore_old_master_on_return() -> None:
     with with_password(None) as deployment:

@@ -26,7 +26,6 @@ from lab.faults.outages import (
     assert_fully_recovered,
     crashing_before_fsync,
     deployment_with_default_timers,
-    exhaustive,
     kill_master_of_lagging_replicas,
     master_status,
     module_arguments,
@@ -50,7 +49,7 @@ PATIENT = {"down_after_ms": 300_000}
 
 
 @pytest.mark.parametrize(
-    "spec", [pytest.param(it, marks=pytest.mark.ci if it == "redis-7.0" else exhaustive) for it in known_specs()]
+    "spec", [pytest.param(it, marks=pytest.mark.ci if it == "redis-7.0" else ()) for it in known_specs()]
 )
 def test_recover_refuses_replicas_below_cached_offset(spec: str) -> None:
     with deployment_with_default_timers(spec, quorum=3, node_config=APPEND_ONLY) as deployment:
@@ -234,7 +233,7 @@ def crash_and_load(deployment: Deployment, master: Process, seconds: int) -> Non
     )
 
 
-@pytest.mark.parametrize("starts", [1, pytest.param(2, marks=exhaustive)])
+@pytest.mark.parametrize("starts", [1, 2])
 def test_master_that_died_loading_is_replaced_only_by_printed_command(starts: int) -> None:
     with deployment_with_default_timers("redis-7.0", quorum=3) as deployment:
         a = deployment.nodes()[0]
@@ -254,7 +253,7 @@ def test_master_that_died_loading_is_replaced_only_by_printed_command(starts: in
         assert_fully_recovered(deployment, deployment.master(), keys)
 
 
-@pytest.mark.parametrize("has_aof", [True, pytest.param(False, marks=exhaustive)])
+@pytest.mark.parametrize("has_aof", [True, False])
 def test_recover_names_crash_loop_and_prints_command_that_goes_on(has_aof: bool) -> None:
     with deployment_with_default_timers("redis-7.0", node_config=APPEND_ONLY * has_aof, **PATIENT) as deployment:
         a = deployment.nodes()[0]

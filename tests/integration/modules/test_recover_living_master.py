@@ -17,7 +17,6 @@ from lab.faults.outages import (
     APPEND_ONLY,
     assert_fully_recovered,
     deployment_with_default_timers,
-    exhaustive,
     module_arguments,
     printed_recover_options,
     recover,
@@ -63,7 +62,6 @@ def test_recover_without_quorum_replaces_frozen_master_only_after_confirmation()
         )
 
 
-@exhaustive
 @pytest.mark.parametrize("confirmation", [{"accept_loss": True}, {"min_sentinels": 2}], ids=str)
 def test_accept_loss_or_min_sentinels_lets_recover_replace_frozen_master(confirmation: dict[str, Any]) -> None:
     with deployment_with_default_timers(quorum=3) as deployment:
@@ -106,7 +104,7 @@ def test_recover_waits_for_slow_master_restart_when_down_after_is_within_timeout
 
 @pytest.mark.parametrize(
     "lines",
-    [APPEND_ONLY, pytest.param(["repl-diskless-sync yes", "repl-diskless-sync-delay 5"], marks=exhaustive)],
+    [APPEND_ONLY, ["repl-diskless-sync yes", "repl-diskless-sync-delay 5"]],
     ids=["append-only", "delayed resync"],
 )
 def test_recover_killed_before_promotion_leaves_replicas_following_old_master(lines: list[str]) -> None:

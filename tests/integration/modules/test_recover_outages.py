@@ -27,7 +27,6 @@ from lab.faults.outages import (
     assert_is_writable_master,
     config_set_lines,
     deployment_with_default_timers,
-    exhaustive,
     load_slowly,
     make_split_brain,
     module_arguments,
@@ -86,7 +85,6 @@ def test_recover_protects_manually_promoted_master_from_resync_even_when_refusin
         assert_fully_recovered(deployment, b, of_b)
 
 
-@exhaustive
 @on_every_version
 def test_recover_protects_newer_replica_from_resync_after_sentinel_promotes_stale_one(spec: str) -> None:
     with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:
@@ -112,7 +110,6 @@ def test_recover_protects_newer_replica_from_resync_after_sentinel_promotes_stal
         assert_is_writable_master(deployment, c, keys)
 
 
-@exhaustive
 @on_every_version
 def test_recover_prevents_loading_replicas_from_resyncing_with_empty_master(spec: str) -> None:
     with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:
@@ -130,7 +127,6 @@ def test_recover_prevents_loading_replicas_from_resyncing_with_empty_master(spec
         assert [config_get(a, name) for name in ("repl-diskless-sync", "repl-diskless-sync-delay")] == before
 
 
-@exhaustive
 @on_every_version
 def test_a_master_that_loads_its_append_only_file_is_waited_for(spec: str) -> None:
     with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:
@@ -148,7 +144,6 @@ def test_a_master_that_loads_its_append_only_file_is_waited_for(spec: str) -> No
         assert_fully_recovered(deployment, a, keys)
 
 
-@exhaustive
 @on_every_version
 @pytest.mark.parametrize("password", [None, "secret"])
 def test_recover_does_not_replace_briefly_frozen_master(spec: str, password: str | None) -> None:
@@ -194,7 +189,6 @@ def test_recover_refuses_stale_replica_that_boots_first_and_advises_safe_node_st
         assert_is_writable_master(deployment, a, keys)
 
 
-@exhaustive
 @on_every_version
 @pytest.mark.parametrize("prefix", ["new", "key"], ids=["new keys", "changed keys"])
 def test_recover_suggests_live_master_when_replicas_follow_dead_address(spec: str, prefix: str) -> None:
@@ -211,7 +205,6 @@ def test_recover_suggests_live_master_when_replicas_follow_dead_address(spec: st
         assert_is_writable_master(deployment, a, keys)
 
 
-@exhaustive
 @on_every_version
 def test_recover_suggests_node_with_full_data_over_rebuilt_master_with_replica(spec: str) -> None:
     with deployment_with_default_timers(spec) as deployment:
@@ -232,7 +225,6 @@ def test_recover_suggests_node_with_full_data_over_rebuilt_master_with_replica(s
 
 
 @on_every_version
-@exhaustive
 @pytest.mark.parametrize("is_equal", [True, False])
 def test_recover_after_power_cut_requires_target_only_when_node_data_differs(spec: str, is_equal: bool) -> None:
     with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:
@@ -261,7 +253,6 @@ def test_recover_after_power_cut_requires_target_only_when_node_data_differs(spe
             ]
 
 
-@exhaustive
 def test_recover_does_not_mistake_serving_full_resync_for_new_writes() -> None:
     with deployment_with_default_timers() as deployment:
         a, b, c = deployment.nodes()
@@ -280,7 +271,7 @@ def test_recover_does_not_mistake_serving_full_resync_for_new_writes() -> None:
 
 
 @on_every_version
-@pytest.mark.parametrize("files", [APPEND_ONLY, pytest.param([], marks=exhaustive)], ids=["append-only", "snapshot"])
+@pytest.mark.parametrize("files", [APPEND_ONLY, []], ids=["append-only", "snapshot"])
 def test_recover_does_not_interrupt_normal_full_resync_even_if_master_deleted_all_keys(
     spec: str, files: list[str]
 ) -> None:
@@ -305,7 +296,6 @@ def test_recover_does_not_interrupt_normal_full_resync_even_if_master_deleted_al
         assert_unchanged()
 
 
-@exhaustive
 def test_first_recover_refusal_names_all_dead_and_empty_nodes() -> None:
     with deployment_with_default_timers() as deployment:
         a, b, c = deployment.nodes()
@@ -319,7 +309,6 @@ def test_first_recover_refusal_names_all_dead_and_empty_nodes() -> None:
         assert run_printed_recover(refused["remedy"])["outcome"] == "switched"
 
 
-@exhaustive
 @pytest.mark.parametrize("has_snapshot", [False, True])
 def test_recover_after_manual_promotion_does_not_report_lossless(has_snapshot: bool) -> None:
     with deployment_with_default_timers() as deployment:
@@ -347,7 +336,6 @@ def paste(line: str, **environment: str) -> subprocess.CompletedProcess[bytes]:
     return subprocess.run(["bash", "-c", script], env={**os.environ, **environment}, capture_output=True, check=False)
 
 
-@exhaustive
 @pytest.mark.parametrize("cause", ["dead nodes", "holds"])
 def test_recover_fails_with_remedy_while_min_replicas_to_write_blocks_writes(cause: str) -> None:
     with deployment_with_default_timers() as deployment:
@@ -367,7 +355,6 @@ def test_recover_fails_with_remedy_while_min_replicas_to_write_blocks_writes(cau
         assert master.command("SET", "key", 1)
 
 
-@exhaustive
 def test_recover_protects_master_given_in_nodes_option_but_unknown_to_sentinels() -> None:
     with deployment_with_default_timers() as deployment, Deployment(replicas=0, sentinels=0) as other:
         write_keys(deployment, deployment.master(), "key")
@@ -376,7 +363,6 @@ def test_recover_protects_master_given_in_nodes_option_but_unknown_to_sentinels(
         assert (result["error"], result["held"]) == ("target_needed", other.addresses), result
 
 
-@exhaustive
 def test_recover_lists_nodes_and_protects_diverged_data_with_all_sentinels_down() -> None:
     with deployment_with_default_timers() as deployment, Deployment(replicas=1, sentinels=0) as other:
         a, b, c = deployment.nodes()
@@ -400,7 +386,6 @@ def test_recover_lists_nodes_and_protects_diverged_data_with_all_sentinels_down(
         assert_is_writable_master(deployment, b, of_b)
 
 
-@exhaustive
 def test_printed_backup_command_and_resync_protection_work_with_password_and_tls(tmp_path: Path) -> None:
     certificates = make_certificates(tmp_path)
     with deployment_with_default_timers(tls=certificates, **with_password("secret")) as deployment:
@@ -422,7 +407,6 @@ def test_printed_backup_command_and_resync_protection_work_with_password_and_tls
         assert (config_get(b, "masteruser"), config_get(b, "masterauth")) == ("default", "secret")
 
 
-@exhaustive
 @on_every_version
 def test_plan_only_recover_does_not_block_sentinel_failover(spec: str) -> None:
     with deployment_with_default_timers(
@@ -440,7 +424,6 @@ def test_plan_only_recover_does_not_block_sentinel_failover(spec: str) -> None:
         assert_fully_recovered(deployment, deployment.master(), keys)
 
 
-@exhaustive
 def test_recover_aborts_running_full_resync_that_would_erase_diverged_data() -> None:
     with deployment_with_default_timers() as deployment:
         a, b, _c = deployment.nodes()
@@ -453,7 +436,6 @@ def test_recover_aborts_running_full_resync_that_would_erase_diverged_data() -> 
         assert keys_of(b) == of_b
 
 
-@exhaustive
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize("ends_the_hold", [False, True])
 def test_rerun_after_recover_killed_at_any_command_reports_all_nodes_held_against_resync(ends_the_hold: bool) -> None:
@@ -512,7 +494,6 @@ def test_recover_finishes_killed_run_of_earlier_release() -> None:
         assert_fully_recovered(deployment, b, keys)
 
 
-@exhaustive
 def test_recover_advises_starting_nodes_with_resync_blocked_when_master_may_be_stale() -> None:
     with deployment_with_default_timers(node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
@@ -538,7 +519,6 @@ def test_recover_advises_starting_nodes_with_resync_blocked_when_master_may_be_s
         assert_is_writable_master(deployment, a, keys)
 
 
-@exhaustive
 @on_every_version
 def test_sentinel_failover_after_recover_refusal_promotes_replica_with_latest_writes(spec: str) -> None:
     with deployment_with_default_timers(spec, failover_timeout_ms=20_000) as deployment:
@@ -562,7 +542,6 @@ def test_sentinel_failover_after_recover_refusal_promotes_replica_with_latest_wr
         assert (keys_of(free), keys_of(held)) == (keys, old)
 
 
-@exhaustive
 def test_remedy_of_refused_plain_failover_keeps_writes_of_manually_promoted_replica() -> None:
     with deployment_with_default_timers(down_after_ms=120_000, sentinel_master_config=NO_ROLE_CHANGES) as deployment:
         a, b, c = deployment.nodes()

@@ -20,7 +20,6 @@ from lab.faults.outages import (
     assert_next_failover_loses_nothing,
     config_set_lines,
     deployment_with_default_timers,
-    exhaustive,
     kill_master_and_await_failover,
     master_status,
     on_every_version,
@@ -34,9 +33,7 @@ from lab.servers.files import delete_snapshot, edit_config_file
 from lab.servers.queries import info, keys_of, sentinel_master_entry
 
 SNAPSHOTS = ["save 3600 1"]
-with_either_files = pytest.mark.parametrize(
-    "files", [APPEND_ONLY, pytest.param(SNAPSHOTS, marks=exhaustive)], ids=["append-only", "snapshots"]
-)
+with_either_files = pytest.mark.parametrize("files", [APPEND_ONLY, SNAPSHOTS], ids=["append-only", "snapshots"])
 
 
 def let_it_age(deployment: Deployment) -> None:
@@ -96,9 +93,7 @@ def test_recover_during_master_reboot_refuses_and_leaves_replicas_free_to_resync
         assert_fully_recovered(deployment, a, keys)
 
 
-@pytest.mark.parametrize(
-    "spec", ["redis-6.2", *(pytest.param(it, marks=exhaustive) for it in ("redis-7.0", "valkey-9.1"))]
-)
+@pytest.mark.parametrize("spec", ["redis-6.2", "redis-7.0", "valkey-9.1"])
 def test_recover_keeps_all_data_of_two_nodes_when_restarted_master_loads_slowly(spec: str) -> None:
     with deployment_with_default_timers(spec, replicas=1, node_config=[*SNAPSHOTS, "rdbcompression no"]) as deployment:
         a, b = deployment.nodes()
@@ -133,7 +128,6 @@ def test_recover_does_not_promote_only_replica_over_master_loading_newer_rdb(spe
         assert (deployment.master(), keys_of(a), result["held"]) == (a, keys, []), result
 
 
-@exhaustive
 @on_every_version
 def test_recover_does_not_promote_long_disconnected_replica_over_loading_master(spec: str) -> None:
     with deployment_with_default_timers(spec, node_config=[*SNAPSHOTS, "rdbcompression no"]) as deployment:
@@ -154,7 +148,6 @@ def test_recover_does_not_promote_long_disconnected_replica_over_loading_master(
         assert (deployment.master(), keys_of(a)) == (a, keys), result
 
 
-@exhaustive
 @on_every_version
 def test_recover_after_empty_master_restart_protects_one_replica_and_lets_other_resync(spec: str) -> None:
     with deployment_with_default_timers(spec) as deployment:
@@ -170,7 +163,6 @@ def test_recover_after_empty_master_restart_protects_one_replica_and_lets_other_
         assert keys_of(held) == old
 
 
-@exhaustive
 @pytest.mark.parametrize("deleted", [0, 40])
 def test_recover_protects_replica_with_deletions_missing_from_masters_rdb(deleted: int) -> None:
     with deployment_with_default_timers("redis-7.0", node_config=SNAPSHOTS) as deployment:
@@ -216,7 +208,6 @@ def test_master_restart_from_stale_rdb_is_reported_before_and_after_replicas_res
             assert (f"{a.address} restarted " in text, "lacks any write that it had not saved" in text) == (True, True)
 
 
-@exhaustive
 @on_every_version
 def test_status_does_not_warn_of_a_restart_from_an_append_only_file(spec: str) -> None:
     with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:

@@ -15,7 +15,6 @@ from lab.faults.node_faults import fill_with_keys, finish_loading, restart_and_l
 from lab.faults.outages import (
     assert_fully_recovered,
     deployment_with_default_timers,
-    exhaustive,
     master_status,
     module_arguments,
     recover,
@@ -55,7 +54,7 @@ def let_sentinel_try_failover(deployment: Deployment) -> None:
     assert [info(node)["role"] for node in deployment.nodes()] == ["slave"] * 3
 
 
-@pytest.mark.parametrize("spec", ["redis-7.0", pytest.param("valkey-9.1", marks=exhaustive)])
+@pytest.mark.parametrize("spec", ["redis-7.0", "valkey-9.1"])
 def test_recover_keeps_stale_replicas_from_promotion_while_master_loads(spec: str) -> None:
     with deployment_with_default_timers(spec, **SNAPSHOTS) as deployment:
         a, keys = deployment.nodes()[0], start_master_last(deployment)

@@ -16,7 +16,6 @@ from lab.faults.outages import (
     assert_fully_recovered,
     cut_replication_link,
     deployment_with_default_timers,
-    exhaustive,
     module_arguments,
     on_every_version,
     run_printed_recover,
@@ -30,7 +29,7 @@ from lab.servers.queries import NAME, config_get, info, keys_of, reported_master
 
 
 @on_every_version
-@pytest.mark.parametrize("files", [APPEND_ONLY, pytest.param(["save 3600 1"], marks=exhaustive)], ids=["aof", "rdb"])
+@pytest.mark.parametrize("files", [APPEND_ONLY, ["save 3600 1"]], ids=["aof", "rdb"])
 def test_a_master_whose_host_reboots_is_not_replaced(spec: str, files: list[str]) -> None:
     """The host is silent at first, and then refuses connections until Redis has started."""
     with deployment_with_default_timers(spec, node_config=files, down_after_ms=120_000) as deployment:
@@ -71,7 +70,6 @@ def test_recover_waits_for_restarting_master_instead_of_promoting_stale_replica(
         assert_fully_recovered(deployment, a, keys)
 
 
-@exhaustive
 def test_status_does_not_report_replica_as_stale_because_one_sentinel_times_out() -> None:
     with deployment_with_default_timers(replicas=1, down_after_ms=120_000) as deployment:
         a, b = deployment.nodes()
@@ -83,7 +81,6 @@ def test_status_does_not_report_replica_as_stale_because_one_sentinel_times_out(
         assert "Sentinel should replace the master after" in status["state"]["remedy"], status
 
 
-@exhaustive
 def test_plain_failover_to_stale_replica_is_refused_and_not_suggested_by_status() -> None:
     with deployment_with_default_timers(replicas=1, down_after_ms=120_000) as deployment:
         a, b = deployment.nodes()
@@ -119,7 +116,6 @@ def test_recover_lets_sentinel_fail_over_dead_master_first(spec: str) -> None:
         assert_fully_recovered(deployment, deployment.master(), keys)
 
 
-@exhaustive
 def test_recover_command_printed_by_status_replaces_dead_master_despite_long_down_after() -> None:
     with deployment_with_default_timers(down_after_ms=600_000) as deployment:
         a, b, c = deployment.nodes()
@@ -134,7 +130,6 @@ def test_recover_command_printed_by_status_replaces_dead_master_despite_long_dow
         assert_fully_recovered(deployment, deployment.master(), keys)
 
 
-@exhaustive
 @on_every_version
 def test_recover_promotes_replica_when_awaited_master_restarts_empty(spec: str) -> None:
     with deployment_with_default_timers(spec, replicas=1, down_after_ms=120_000) as deployment:
@@ -149,7 +144,7 @@ def test_recover_promotes_replica_when_awaited_master_restarts_empty(spec: str) 
         assert_fully_recovered(deployment, b, keys)
 
 
-@pytest.mark.parametrize("sentinels", [3, pytest.param(1, marks=exhaustive)])
+@pytest.mark.parametrize("sentinels", [3, 1])
 def test_a_master_that_returns_after_the_promotion_is_demoted_and_keeps_its_writes(sentinels: int) -> None:
     with deployment_with_default_timers(
         sentinels=sentinels, node_config=APPEND_ONLY, down_after_ms=120_000
@@ -178,7 +173,6 @@ def test_a_master_that_returns_after_the_promotion_is_demoted_and_keeps_its_writ
         assert_fully_recovered(deployment, b, keys_of(b))
 
 
-@exhaustive
 def test_cancelled_recover_unblocks_replicas_and_rerun_with_target_skips_wait() -> None:
     with deployment_with_default_timers(down_after_ms=600_000) as deployment:
         a, b, c = deployment.nodes()

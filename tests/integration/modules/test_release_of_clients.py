@@ -107,7 +107,7 @@ def test_paused_write_is_never_applied_and_gets_readonly_or_disconnect_per_libra
     assert {it["library"] for it in result["clients"]} == set(libraries)
 
 
-@pytest.mark.parametrize("server", ["redis-7.0", pytest.param("redis-6.2.6", marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("server", ["redis-7.0", "redis-6.2.6"])
 def test_client_libraries_option_identifies_clients_when_server_shows_no_lib_name(server: str) -> None:
     users = ["user web on >secret ~* +@all"]
     with Deployment(server, down_after_ms=20_000, node_config=users) as deployment, ExitStack() as stack:
@@ -137,7 +137,6 @@ def test_an_unknown_library_is_refused_with_the_known_ones() -> None:
 
 
 @pytest.mark.timed
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("server", "all_fit"), [("redis-8.2", False), ("valkey-8.1", True)])
 def test_thousands_of_blocked_clients_are_disconnected_cleanly_or_plan_warns(server: str, all_fit: bool) -> None:
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)

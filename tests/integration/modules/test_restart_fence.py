@@ -35,7 +35,6 @@ def direct_writer(node):
 
 
 @pytest.mark.timed  # The module has to notice the restart before the leader promotes, as guarantees.md says.
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("server", ["redis-6.0", "redis-7.0", "redis-8.2"])
 def test_replica_restarting_empty_mid_switchover_takes_no_writes_and_old_master_keeps_data(server):
     with Deployment(server, replicas=1) as deployment:

@@ -27,10 +27,6 @@ NEW_CHECKS = {"sentinel_links", "sentinel_votes", "certificates", "included_user
 OLD, NEW = "first-secret", "second-secret"
 
 
-def further(*servers: str) -> list[Any]:
-    return [pytest.param(server, marks=pytest.mark.exhaustive) for server in servers]
-
-
 def ask(deployment: Deployment, module: str, **options: Any) -> dict[str, Any]:
     return run_module(module, **{"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", **options})
 
@@ -78,7 +74,7 @@ def test_sentinel_certificate_and_include_checks_pass_on_healthy_servers(server:
     assert [row["status"] for row in ours] == ["ok"] * 7, ours
 
 
-@pytest.mark.parametrize("server", ["redis-7.0", *further(*(it for it in SERVERS if it != "redis-7.0"))])
+@pytest.mark.parametrize("server", SERVERS)
 def test_outdated_sentinel_auth_pass_is_reported_and_remedy_restores_failover(server: str) -> None:
     with Deployment(
         server,
@@ -124,7 +120,7 @@ def without_votes(server: str) -> Deployment:
     return Deployment(server, down_after_ms=2000, failover_timeout_ms=5000, sentinel_config=[peer, *logins])
 
 
-@pytest.mark.parametrize("server", ["redis-7.0", *further("redis-8.2", "valkey-9.1")])
+@pytest.mark.parametrize("server", ["redis-7.0", "redis-8.2", "valkey-9.1"])
 def test_acl_denying_sentinel_vote_requests_is_reported_and_remedy_restores_failover(server: str) -> None:
     with without_votes(server) as deployment:
         found = findings(deployment)["sentinel_votes"]
@@ -141,7 +137,7 @@ def test_acl_denying_sentinel_vote_requests_is_reported_and_remedy_restores_fail
     ("server", "denied", "why"),
     [
         ("redis-6.2", (), "may not ask"),
-        pytest.param("redis-7.0", ("-acl",), "overdue", marks=pytest.mark.exhaustive),
+        ("redis-7.0", ("-acl",), "overdue"),
     ],
 )
 def test_status_suggests_recover_when_sentinels_cannot_vote_on_dead_master(
@@ -165,7 +161,7 @@ def test_status_suggests_recover_when_sentinels_cannot_vote_on_dead_master(
         assert deployment.master() is not old
 
 
-@pytest.mark.parametrize("server", ["redis-7.0", *further("redis-8.2", "valkey-9.1")])
+@pytest.mark.parametrize("server", ["redis-7.0", "redis-8.2", "valkey-9.1"])
 def test_switchover_warns_with_working_remedy_when_sentinels_cannot_save_config(server: str) -> None:
     with Deployment(server) as deployment:
         files = {sentinel.config_path: sentinel.config_path.read_text() for sentinel in deployment.sentinels}
@@ -189,7 +185,7 @@ def test_switchover_warns_with_working_remedy_when_sentinels_cannot_save_config(
             assert sentinel.client().sentinel_get_master_addr_by_name("mymaster")[1] == deployment.master().port
 
 
-@pytest.mark.parametrize("server", ["redis-7.0", *further("redis-6.0", "valkey-9.1")])
+@pytest.mark.parametrize("server", ["redis-7.0", "redis-6.0", "valkey-9.1"])
 def test_certificate_expiry_warning_clears_only_after_renewed_certificate_is_loaded(
     server: str, tmp_path: Path
 ) -> None:
@@ -210,7 +206,7 @@ def test_certificate_expiry_warning_clears_only_after_renewed_certificate_is_loa
         assert (valid["status"], valid["detail"].endswith("those of CAs are not read")) == ("ok", True)
 
 
-@pytest.mark.parametrize("server", ["redis-7.0", *further(*(it for it in SERVERS if it != "redis-7.0"))])
+@pytest.mark.parametrize("server", SERVERS)
 def test_acl_user_in_included_file_warns_only_where_restart_would_fail(server: str, tmp_path: Path) -> None:
     included = tmp_path / "users.conf"
     included.write_text(f"user app on >{OLD} ~* +@all\n")
@@ -235,7 +231,7 @@ def test_acl_user_in_included_file_warns_only_where_restart_would_fail(server: s
         assert "included_users" not in findings(deployment)
 
 
-@pytest.mark.parametrize("server", ["redis-7.0", *further("redis-6.0", "valkey-9.1")])
+@pytest.mark.parametrize("server", ["redis-7.0", "redis-6.0", "valkey-9.1"])
 def test_leftover_example_master_in_sentinel_config_gets_sentinel_remove_remedy(server: str) -> None:
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))

@@ -134,7 +134,6 @@ def test_host_rebuilt_at_same_address_rejoins_by_following_remedy() -> None:
         assert node.command("GET", "key") == "value"
 
 
-@pytest.mark.exhaustive
 def test_listing_6000_masters_is_refused_but_querying_one_by_name_works() -> None:
     lines = [f"sentinel monitor m{number} 127.0.0.1 1 1" for number in range(6000)]
     with Deployment("redis-7.0", replicas=0, sentinels=0) as deployment, SpareServers(deployment) as spares:

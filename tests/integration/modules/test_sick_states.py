@@ -393,20 +393,20 @@ def replica_is_loading(deployment: Deployment) -> Iterator[Sickness]:
     yield Sickness("working", "is loading its data", cure, node)
 
 
-def row(build: Build, server: str = "redis-7.0", *, always: bool = False) -> Any:
-    return pytest.param(build, server, id=f"{build.__name__}-{server}", marks=() if always else pytest.mark.exhaustive)
+def row(build: Build, server: str = "redis-7.0") -> Any:
+    return pytest.param(build, server, id=f"{build.__name__}-{server}")
 
 
 TABLE = [
-    row(master_cannot_save, always=True),
+    row(master_cannot_save),
     row(master_cannot_save, "redis-6.0"),
     row(master_cannot_save, "valkey-9.1"),
-    row(second_master, always=True),
+    row(second_master),
     row(second_master, "redis-6.0"),
     row(sentinels_are_split),
-    row(host_is_dead, always=True),
+    row(host_is_dead),
     row(host_is_dead, "valkey-9.1"),
-    row(master_is_loading_and_plain_is_used, always=True),
+    row(master_is_loading_and_plain_is_used),
     row(master_is_loading_and_plain_is_used, "valkey-9.1"),
     row(for_recover("master_loads_an_older_snapshot", "master_loading", LOADING)),
     row(for_recover("sentinels_were_reset", "sentinels_wrong", r"\S+ is a master, but the Sentinels report")),
@@ -417,13 +417,13 @@ TABLE = [
     row(for_recover("power_cut_with_append_only_files", "two_masters", "3 nodes are masters")),
     row(for_recover("master_came_back_empty_as_a_replica", "no_master", "No master was found: the Sentinels report")),
     row(for_recover("links_were_down_too_long", "master_dead", DEAD)),
-    row(master_stalls, always=True),
+    row(master_stalls),
     row(master_loads_an_append_only_file),
     row(master_loads_an_append_only_file, "valkey-9.1"),
-    row(only_a_stale_replica_is_back, always=True),
+    row(only_a_stale_replica_is_back),
     row(only_a_stale_replica_is_back, "valkey-9.1"),
     row(controller_is_cut_off),
-    row(replica_cannot_save, always=True),
+    row(replica_cannot_save),
     row(replica_is_dead),
     row(replica_is_chained),
     row(replica_cannot_log_in),

@@ -17,7 +17,6 @@ from lab.faults.outages import (
     assert_fully_recovered,
     config_set_lines,
     deployment_with_default_timers,
-    exhaustive,
     module_arguments,
     on_every_version,
     run_printed_recover,
@@ -95,14 +94,14 @@ def test_status_reports_split_brain_when_old_master_returns_and_takes_writes(spe
 NO_PREAMBLE = [*APPEND_ONLY, "aof-use-rdb-preamble no"]
 
 
-@pytest.mark.parametrize("keeps_files", [True, pytest.param(False, marks=exhaustive)])
+@pytest.mark.parametrize("keeps_files", [True, False])
 @pytest.mark.parametrize(
     ("spec", "files"),
     [
         ("redis-6.2", ["save 3600 1"]),
         ("redis-7.0", NO_PREAMBLE),
-        pytest.param("redis-7.0", ["save 3600 1"], marks=exhaustive),
-        *(pytest.param(it, NO_PREAMBLE, marks=exhaustive) for it in ("redis-6.2", "redis-8.2", "valkey-9.1")),
+        ("redis-7.0", ["save 3600 1"]),
+        *((it, NO_PREAMBLE) for it in ("redis-6.2", "redis-8.2", "valkey-9.1")),
     ],
 )
 def test_status_warns_about_clean_master_restart_only_if_data_files_were_lost(spec, files, keeps_files):

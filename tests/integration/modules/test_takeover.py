@@ -160,7 +160,6 @@ def test_sentinel_is_kept_from_promoting_replica_with_too_low_maxclients() -> No
         assert small.client().config_get("replica-priority") == {"replica-priority": "1"}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("may_set", [True, False])
 def test_coordinated_switchover_skips_replica_with_too_low_maxclients(may_set: bool) -> None:
     users = [f"user ops on >secret ~* &* +@all{'' if may_set else ' -config|set'}"]
@@ -186,7 +185,6 @@ def test_coordinated_switchover_skips_replica_with_too_low_maxclients(may_set: b
         assert small.client().config_get("replica-priority") == {"replica-priority": "1" if may_set else "0"}
 
 
-@pytest.mark.exhaustive
 def test_fallback_to_coordinated_strategy_skips_replica_with_too_low_maxmemory() -> None:
     users = ["user ops on >secret ~* &* +@all -client|pause"]
     lines = by_node(users, [*users, "maxmemory 2mb", "replica-priority 1"], users)

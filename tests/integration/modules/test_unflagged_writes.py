@@ -27,9 +27,7 @@ def options(deployment: Deployment) -> dict[str, Any]:
     return {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
 
 
-@pytest.mark.parametrize(
-    "server", ["redis-7.0", *(pytest.param(it, marks=pytest.mark.exhaustive) for it in ("redis-6.2", "redis-8.2"))]
-)
+@pytest.mark.parametrize("server", ["redis-7.0", "redis-6.2", "redis-8.2"])
 def test_master_survives_an_unflagged_write_behind_the_fence(server: str, tmp_path: Path) -> None:
     with with_search(tmp_path, server=server) as deployment:
         old = deployment.master()

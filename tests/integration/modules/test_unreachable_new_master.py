@@ -24,7 +24,7 @@ def from_elsewhere(place: ServerPlacement) -> list[str]:
     return ["bind-source-addr 127.0.0.1", f"sentinel announce-ip {place.host}"]
 
 
-@pytest.mark.parametrize("promotion", ["auto", pytest.param("sentinel", marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("promotion", ["auto", "sentinel"])
 def test_write_outage_is_reported_live_with_remedy_when_replicas_cannot_reach_new_master(
     promotion: str, tmp_path: Path
 ) -> None:

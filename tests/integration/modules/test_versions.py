@@ -101,7 +101,6 @@ def test_predicted_commands_skipped_by_older_replicas_match_real_servers(server:
             assert written - set(replica.command("KEYS", "*")) == set(expected), replica.server.name
 
 
-@pytest.mark.exhaustive
 def test_failback_to_older_version_that_skipped_writes_is_refused_until_upgraded() -> None:
     newer = find_server("redis-7.0")
     with Deployment("redis-6.0", sentinel_server=newer, replicas=1, sentinels=1, down_after_ms=20000) as deployment:
@@ -132,7 +131,6 @@ def test_failback_to_older_version_that_skipped_writes_is_refused_until_upgraded
         assert old.command("GET", "session") == "after"
 
 
-@pytest.mark.exhaustive
 def test_attaching_redis_replica_to_valkey_with_hash_field_ttls_is_refused() -> None:
     with Deployment("valkey-9.1", replicas=0, sentinels=1) as deployment, SpareServers(deployment) as spares:
         deployment.master().command("HSETEX", "key", "EX", 900, "FIELDS", 1, "field", "value")
@@ -156,7 +154,6 @@ def test_redis_beside_valkey_at_their_defaults_differ_in_no_setting() -> None:
         )
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("new", VALKEY_9)
 def test_host_replacement_avoids_promoting_valkey_9_while_redis_replicas_remain(new: str) -> None:
     old = "redis-7.2" if "redis-7.2" in SPECS else "redis-7.0"
@@ -167,7 +164,6 @@ def test_host_replacement_avoids_promoting_valkey_9_while_redis_replicas_remain(
         assert (found["prefer"], found["avoid"]) == ([], [NEW]), found
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("server", VALKEY_9)
 def test_attaching_redis_8_replica_is_refused_on_valkey_9_0_and_warns_on_later_versions(server: str) -> None:
     with Deployment(server, replicas=1, down_after_ms=20000) as deployment, SpareServers(deployment) as spares:

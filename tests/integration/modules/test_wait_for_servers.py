@@ -5,13 +5,10 @@
 
 from __future__ import annotations
 
-import pytest
-
 from lab import Deployment
 from lab.runners.modules import run_module
 
 
-@pytest.mark.exhaustive
 def test_redis_6_0_sentinel_is_recognized_by_unannounced_address() -> None:
     with Deployment("redis-6.0", sentinel_config=["bind 127.0.0.1 127.0.0.2"]) as deployment:
         announced = deployment.sentinel_addresses

@@ -12,8 +12,6 @@ import pytest
 from lab import Deployment
 from lab.runners.modules import run_module
 
-pytestmark = pytest.mark.exhaustive
-
 
 @pytest.mark.parametrize("server", ["redis-7.0", "valkey-8.1"])
 def test_switchover_during_bgsave_keeps_snapshots_and_locks_without_a_full_resync(server: str) -> None:

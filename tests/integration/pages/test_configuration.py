@@ -56,9 +56,7 @@ def run_play(workspace: Workspace, deployment: Deployment, folder: Path, play: s
 
 
 @pytest.mark.timeout(900)
-@pytest.mark.parametrize(
-    "server", ["redis-7.0", "redis-6.2", "redis-8.2", pytest.param("valkey-9.1", marks=pytest.mark.exhaustive)]
-)
+@pytest.mark.parametrize("server", ["redis-7.0", "redis-6.2", "redis-8.2", "valkey-9.1"])
 def test_documented_play_changes_setting_on_all_nodes_without_losing_writes(
     server: str, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -81,7 +79,7 @@ def test_documented_play_changes_setting_on_all_nodes_without_losing_writes(
 
 @pytest.mark.parametrize(
     "server",
-    ["redis-7.0", *(pytest.param(it, marks=pytest.mark.exhaustive) for it in ("redis-6.0", "redis-8.2", "valkey-9.1"))],
+    ["redis-7.0", "redis-6.0", "redis-8.2", "valkey-9.1"],
 )
 def test_example_play_rotates_password_without_losing_writes(server: str) -> None:
     with (
@@ -132,7 +130,6 @@ def test_rewritten_config_used_as_template_gets_new_settings_and_drops_old_passw
         assert node.command("INFO")["configured_hz"] == 11
 
 
-@pytest.mark.exhaustive
 @pytest.mark.timeout(900)
 def test_documented_patch_play_stops_at_dead_replica_and_can_repair_it(workspace: Workspace, tmp_path: Path) -> None:
     variables, text, *_others = (block.text for block in code_blocks() if block.page == "docs/guides/own-play.md")
@@ -167,7 +164,6 @@ def test_documented_patch_play_stops_at_dead_replica_and_can_repair_it(workspace
         assert repaired.succeeded, repaired.stdout
 
 
-@pytest.mark.exhaustive
 def test_node_cannot_restart_after_config_rewrite_duplicates_included_acl_user(tmp_path: Path) -> None:
     (tmp_path / "users.conf").write_text("user app on >secret allkeys +@all\n")
     with Deployment(replicas=0, sentinels=0, node_config=[f"include {tmp_path}/users.conf"]) as one:

@@ -65,7 +65,6 @@ def test_compose_example_switches_over_and_fails_back_without_loss(host: Compose
     assert not host.type("docker volume ls --quiet --filter label=com.docker.compose.project")
 
 
-@pytest.mark.exhaustive
 def test_readme_commands_work_on_docker_compose(host: ComposeHost) -> None:
     commands = [it for it in commands_of("README.md") if it.split()[0] in ("ansible", "ansible-playbook")]
     dry_run, play, play_again, status, switchover, ad_hoc = commands
@@ -85,7 +84,6 @@ def test_readme_commands_work_on_docker_compose(host: ComposeHost) -> None:
             assert host.master() == master
 
 
-@pytest.mark.exhaustive
 def test_container_guide_commands_work_on_docker_compose(host: ComposeHost) -> None:
     up, status, switchover, publish, through_ports, _in_kubernetes = commands_of(GUIDE)
     host.type(up)
@@ -107,7 +105,6 @@ def test_container_guide_commands_work_on_docker_compose(host: ComposeHost) -> N
         assert host.master() == NODES[1]
 
 
-@pytest.mark.exhaustive
 def test_container_guide_command_works_with_kubernetes_pod_hostnames(workspace: Workspace) -> None:
     deployment = CustomDeployment(SETUPS["kubernetes-pod-names"])
     deployment.names |= {

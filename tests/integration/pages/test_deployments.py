@@ -17,7 +17,7 @@ from lab.runners.manual_pages import code_blocks
 from lab.runners.playbooks import PlaybookRun, Workspace
 from lab.sites.host_maintenance import RESTART, DowntimeTracker, Restarter, shorten_sentinel_info_period
 
-pytestmark = [pytest.mark.exhaustive, pytest.mark.timeout(1200)]
+pytestmark = pytest.mark.timeout(1200)
 PAGE = "docs/guides/deployments.md"
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 

@@ -89,7 +89,7 @@ def test_the_first_diff_compares_with_the_live_servers_and_hides_secrets(workspa
 
 @pytest.mark.parametrize(
     "server",
-    ["redis-7.0", *(pytest.param(it, marks=pytest.mark.exhaustive) for it in ("redis-6.0", "redis-8.2", "valkey-9.1"))],
+    ["redis-7.0", "redis-6.0", "redis-8.2", "valkey-9.1"],
 )
 def test_invalid_setting_value_is_refused_with_server_error_message(server: str, workspace: Workspace) -> None:
     with Deployment(server, replicas=0, sentinels=1) as one:
@@ -99,7 +99,7 @@ def test_invalid_setting_value_is_refused_with_server_error_message(server: str,
     assert "rejects the line 'maxmemory 2gigs': argument must be a memory value" in output
 
 
-@pytest.mark.parametrize("server", ["redis-8.0", pytest.param("redis-8.2", marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("server", ["redis-8.0", "redis-8.2"])
 def test_unknown_setting_on_redis_8_is_refused_without_disturbing_running_node(
     server: str, workspace: Workspace
 ) -> None:
@@ -115,7 +115,6 @@ def test_unknown_setting_on_redis_8_is_refused_without_disturbing_running_node(
     assert PASSWORD not in output
 
 
-@pytest.mark.exhaustive
 def test_a_failed_restart_shows_the_servers_own_error(workspace: Workspace) -> None:
     """The service manager fails without naming the cause, as systemd does."""
     with Deployment(replicas=0, sentinels=1) as one, DowntimeTracker(one) as away, Restarter(one, away) as restarter:
@@ -144,7 +143,7 @@ def test_enabling_appendonly_keeps_data_only_with_enable_aof_tasks(
         assert node.command("DBSIZE") == keys
 
 
-@pytest.mark.parametrize("auth_clients", [False, pytest.param(True, marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("auth_clients", [False, True])
 def test_server_only_certificate_is_refused_only_with_tls_auth_clients(
     auth_clients: bool, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -161,7 +160,6 @@ def test_server_only_certificate_is_refused_only_with_tls_auth_clients(
     assert ("certificate purpose" in output) == auth_clients
 
 
-@pytest.mark.exhaustive
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize("source", ["examples", "tests/lab/releases/example_1_2_0"])
 def test_configure_play_resumes_after_failure_and_restarts_each_host_once(source: str, workspace: Workspace) -> None:
@@ -185,7 +183,6 @@ def test_configure_play_resumes_after_failure_and_restarts_each_host_once(source
         assert_nothing_is_lost(writer, three)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.timeout(1800)
 def test_certificate_play_restarts_each_host_once_without_losing_writes(workspace: Workspace, tmp_path: Path) -> None:
     tls = make_certificates(tmp_path, HOSTS, auth_clients=False)

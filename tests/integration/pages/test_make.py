@@ -17,13 +17,12 @@ from lab.runners.manual_pages import documented_command
 
 
 @pytest.mark.timed
-@pytest.mark.exhaustive
 def test_documented_make_command_runs_small_subset_of_integration_tests(tmp_path: Path) -> None:
     find_server("redis-7.0")
     # The pytest that the command starts must not inherit the variables of the pytest that runs this test.
     inherited = {name: value for name, value in environment_of_make().items() if not name.startswith("PYTEST_")}
     ran = subprocess.run(
-        ["bash", "-c", documented_command("make integration")],
+        ["bash", "-c", documented_command("make run")],
         cwd=checkout_for_make(tmp_path, REAL),
         env={**inherited, "NO_COLOR": "1"},
         capture_output=True,

@@ -66,7 +66,6 @@ def lead_back(deployment: Deployment) -> None:
 
 
 @pytest.mark.parametrize("command", COMMANDS)
-@pytest.mark.exhaustive
 def test_commands_documented_only_in_earlier_releases_still_work(
     command: str, deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -81,7 +80,6 @@ def test_commands_documented_only_in_earlier_releases_still_work(
         assert deployment.master() is not deployment.nodes()[0]
 
 
-@pytest.mark.exhaustive
 def test_health_info_supports_group_module_defaults_and_async(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:

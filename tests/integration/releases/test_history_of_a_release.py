@@ -8,14 +8,11 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-import pytest
-
 from lab import Deployment
 from lab.releases.records import read_recorded_file
 from lab.runners.playbooks import Workspace
 
 
-@pytest.mark.exhaustive
 def test_old_history_file_with_truncated_line_can_be_read_and_appended_to(workspace: Workspace, tmp_path: Path) -> None:
     path = tmp_path / "moves.jsonl"
     path.write_text(read_recorded_file("1d81442", "history.jsonl")[:-40], encoding="utf-8-sig", newline="\r\n")
@@ -36,6 +33,5 @@ def test_old_history_file_with_truncated_line_can_be_read_and_appended_to(worksp
     assert warning.startswith("Warning: line 3 is truncated")
 
 
-@pytest.mark.exhaustive
 def test_history_playbook_reports_missing_history_file_option(workspace: Workspace) -> None:
     assert "no file is named" in workspace.run("history.yml", {}).message

@@ -22,17 +22,6 @@ from lab.sites.user_plays import two_deployments
 
 pytestmark = pytest.mark.timeout(900)
 IN_CI = ("skipped roles", "hooks", "a fact for all hosts but one")
-SHORT_FORM = (
-    "a check beside a web host",
-    "a key beside an undefined one of localhost",
-    "a free strategy and a deployment for each host",
-    "the play's own expected_master",
-    "a maintenance of a machine with two names and two addresses",
-    "a lifted cordon that could not be saved",
-    "a maintenance of a replica that always rewrites",
-    "a routine rewrite in the master's zone",
-)
-MARKS = {**dict.fromkeys(IN_CI, pytest.mark.ci), **dict.fromkeys(SHORT_FORM, ())}
 REFUSED = ("an expected_master that is not", "own tasks on a shared machine")
 
 
@@ -42,9 +31,7 @@ def servers():
         yield started
 
 
-@pytest.mark.parametrize(
-    "name", [pytest.param(name, marks=MARKS.get(name, pytest.mark.exhaustive)) for name in FURTHER]
-)
+@pytest.mark.parametrize("name", [pytest.param(name, marks=[pytest.mark.ci] * (name in IN_CI)) for name in FURTHER])
 def test_user_play_has_same_outcome_as_on_earlier_releases(servers, name):
     if name.startswith("a key beside") and tuple(map(int, __version__.split(".")[:2])) < (2, 19):
         pytest.skip("this ansible-core takes the whole dictionary for undefined")

@@ -21,7 +21,7 @@ from lab.checkout import COLLECTIONS
 from lab.releases.records import COMMITS, HOSTS, LAST_RELEASE
 from lab.runners.playbooks import Workspace, files_containing
 
-pytestmark = [pytest.mark.exhaustive, pytest.mark.timeout(1800)]
+pytestmark = pytest.mark.timeout(1800)
 FOREIGN = "foreign-7f3a9c"
 """The value of every variable that is not the collection's. No output and no file may have it."""
 PLAYBOOK = "ansible-playbook -i site/hosts redis_ha.sentinel."

@@ -240,7 +240,6 @@ def test_layout_checks_detect_faint_overlapping_and_clipped_text(window: Visit, 
         assert expected in complaints
 
 
-@pytest.mark.exhaustive
 def test_screenshot_tool_captures_report_in_every_view(tmp_path: Path) -> None:
     browser_program()
     folder = tmp_path / "pictures"
@@ -251,7 +250,6 @@ def test_screenshot_tool_captures_report_in_every_view(tmp_path: Path) -> None:
     assert min(taken.values()) > 10_000
 
 
-@pytest.mark.exhaustive
 def test_screenshot_tool_captures_report_of_real_switchover(tmp_path: Path) -> None:
     browser_program()
     picture = tmp_path / "report.png"
@@ -290,7 +288,6 @@ MOST_PAPER = {"crowded": 6, "hostile": 12, "long_names": 6}
 
 
 @pytest.mark.parametrize("shape", PAGES)
-@pytest.mark.exhaustive
 def test_report_prints_legibly_on_white_a4_within_page_limit(
     window: Visit, site: Site, tmp_path: Path, shape: str
 ) -> None:

@@ -154,7 +154,6 @@ def play(folder: Path, playbook: str, *words: str, **variables: Any) -> Play:
 
 
 @pytest.mark.timeout(1200)
-@pytest.mark.exhaustive
 def test_reports_of_real_runs_show_outcome_and_contain_no_password(tmp_path: Path) -> None:
     with Deployment(
         node_config=[f"requirepass {PASSWORD}", f"masterauth {PASSWORD}"],
@@ -187,7 +186,6 @@ def test_reports_of_real_runs_show_outcome_and_contain_no_password(tmp_path: Pat
     assert all(len(text.encode()) < 300_000 for text in made.values())
 
 
-@pytest.mark.exhaustive
 def test_in_check_mode_the_report_on_a_plan_is_written(tmp_path: Path) -> None:
     planned = {"outcome": "planned", "old_master": {"host": "a", "port": 1}, "new_master": {"host": "b", "port": 2}}
     options = {
@@ -209,7 +207,6 @@ def test_in_check_mode_the_report_on_a_plan_is_written(tmp_path: Path) -> None:
     assert "<html" not in ended.output, "a page is no diff for a person"
 
 
-@pytest.mark.exhaustive
 def test_report_names_operator_from_variable_or_login_user(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("USER", "rita")
     options = {"report_result": {"outcome": "refused"}, "report_master_name": "orders", "report_formats": ["html"]}
@@ -222,7 +219,6 @@ def test_report_names_operator_from_variable_or_login_user(tmp_path: Path, monke
     assert found == {"user": ["rita"], "named": ["mara", "night 7"]}
 
 
-@pytest.mark.exhaustive
 def test_hosts_with_same_master_name_get_separate_reports_without_run_once(tmp_path: Path) -> None:
     options = {"report_result": {"outcome": "refused"}, "report_master_name": "orders", "report_formats": ["html"]}
     assert play(tmp_path, REPORT, **options, report_run_once=False).passed
@@ -241,7 +237,6 @@ def test_unsafe_report_names_are_sanitized_in_file_names(tmp_path: Path) -> None
     }
 
 
-@pytest.mark.exhaustive
 def test_report_role_requires_result_and_master_name(tmp_path: Path) -> None:
     ended = play(tmp_path, REPORT)
     assert not ended.passed

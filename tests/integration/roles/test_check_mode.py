@@ -7,15 +7,12 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import pytest
-
 from lab import Deployment
 from lab.runners.playbooks import Workspace
 
 PROJECT = Path(__file__).parent / "project"
 
 
-@pytest.mark.exhaustive
 def test_check_mode_keyword_on_play_role_block_or_import_prevents_switchover(workspace: Workspace) -> None:
     with Deployment(replicas=1, host=("127.0.0.2", "127.0.0.3")) as deployment:
         old = deployment.master()

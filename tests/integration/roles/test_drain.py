@@ -29,7 +29,6 @@ def two_hosts() -> Iterator[Deployment]:
         yield running
 
 
-@pytest.mark.exhaustive
 def test_drain_playbook_plans_in_check_mode_then_switches_masters_and_exports_result(
     two_hosts: Deployment, workspace: Workspace
 ) -> None:
@@ -64,7 +63,6 @@ def test_drain_playbook_plans_in_check_mode_then_switches_masters_and_exports_re
     assert [kinds[place] for place in told[:2]] == ["verbose", "verbose"], "each was shown when it had ended"
 
 
-@pytest.mark.exhaustive
 def test_drain_playbook_fails_when_masters_remain_on_host(two_hosts: Deployment, workspace: Workspace) -> None:
     run = workspace.run("drain.yml", {"sentinels": two_hosts.sentinel_addresses[0], "drain_hosts": f"{A},{B}"})
     assert run.status == "failed"
@@ -75,14 +73,12 @@ def test_drain_playbook_fails_when_masters_remain_on_host(two_hosts: Deployment,
     assert run.artifacts["redis_ha_drain"]["left"] == list(NAMES)
 
 
-@pytest.mark.exhaustive
 def test_drain_playbook_fails_for_unknown_host(two_hosts: Deployment, workspace: Workspace) -> None:
     run = workspace.run("drain.yml", {"sentinels": two_hosts.sentinel_addresses[0], "drain_hosts": "127.0.0.77"})
     assert run.status == "failed"
     assert "is on 127.0.0.77; the servers are on" in run.message
 
 
-@pytest.mark.exhaustive
 def test_drain_and_fleet_playbooks_honor_unprefixed_not_after_deadline(
     two_hosts: Deployment, workspace: Workspace
 ) -> None:
@@ -98,7 +94,6 @@ def test_drain_and_fleet_playbooks_honor_unprefixed_not_after_deadline(
     assert {name: two_hosts.master(name) for name in NAMES} == old
 
 
-@pytest.mark.exhaustive
 def test_failback_with_sentinel_down_requires_lowered_min_sentinels(
     two_hosts: Deployment, workspace: Workspace
 ) -> None:
@@ -131,7 +126,6 @@ END = """\
 """
 
 
-@pytest.mark.exhaustive
 def test_rolling_maintenance_exports_result_even_when_failback_fails(
     two_hosts: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -151,7 +145,6 @@ def test_rolling_maintenance_exports_result_even_when_failback_fails(
     assert run.artifacts["redis_ha_move_back"] == {}
 
 
-@pytest.mark.exhaustive
 def test_drain_advises_rerun_when_delegate_host_is_lost(
     two_hosts: Deployment, workspace: Workspace, losing_host: str
 ) -> None:
@@ -164,7 +157,6 @@ def test_drain_advises_rerun_when_delegate_host_is_lost(
 
 
 @pytest.mark.timed
-@pytest.mark.exhaustive
 def test_rerun_finishes_drain_killed_at_promotion_without_losing_writes(
     two_hosts: Deployment, workspace: Workspace
 ) -> None:

@@ -95,7 +95,6 @@ def test_drill_times_each_sentinel_failover_phase_and_fails_back(
     assert all(planned.endswith(" ms") for _label, _automatic, planned in rows[3:]), rows
 
 
-@pytest.mark.exhaustive
 def test_the_write_pause_includes_the_wait_for_min_replicas_to_write(workspace: Workspace) -> None:
     """The only replica is promoted, and takes no write until the old master has returned and follows it."""
     with Deployment("redis-7.0", replicas=1, down_after_ms=2000, node_config=["min-replicas-to-write 1"]) as deployment:
@@ -122,7 +121,6 @@ def test_the_write_pause_includes_the_wait_for_min_replicas_to_write(workspace: 
     assert refused_at - timedelta(seconds=0.1) < resumed_at < accepted_at + timedelta(seconds=2)
 
 
-@pytest.mark.exhaustive
 def test_awx_drill_job_refuses_without_drill_allowed(deployment: Deployment, workspace: Workspace) -> None:
     old = deployment.master()
     answers = survey_answers(
@@ -141,7 +139,6 @@ def test_awx_drill_job_refuses_without_drill_allowed(deployment: Deployment, wor
     assert deployment.master() is old
 
 
-@pytest.mark.exhaustive
 def test_drill_fails_and_still_runs_start_command_when_master_does_not_stop(
     deployment: Deployment, workspace: Workspace
 ) -> None:
@@ -154,7 +151,6 @@ def test_drill_fails_and_still_runs_start_command_when_master_does_not_stop(
     assert deployment.master() is old
 
 
-@pytest.mark.exhaustive
 def test_drill_fails_back_with_sentinel_down_when_min_sentinels_allows(
     deployment: Deployment, workspace: Workspace
 ) -> None:
@@ -178,7 +174,6 @@ exec sh -c "$command"
 """
 
 
-@pytest.mark.exhaustive
 def test_drill_gives_restart_and_failback_commands_when_master_host_becomes_unreachable(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -218,7 +213,6 @@ sh -c "$command" || exit
 """
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("what", ["delegate", "connection of the stop command"])
 def test_drill_restarts_master_and_reports_after_losing_ssh_connection(what, workspace, tmp_path):
     lost, started, ssh = tmp_path / "lost", tmp_path / "started", tmp_path / "ssh"
@@ -249,7 +243,6 @@ def test_drill_restarts_master_and_reports_after_losing_ssh_connection(what, wor
     assert "DEPRECATION" not in run.stdout
 
 
-@pytest.mark.exhaustive
 def test_drill_fails_without_stopping_master_when_delegate_is_lost_after_precheck(deployment, workspace, tmp_path):
     history, touched, ssh = tmp_path / "history", tmp_path / "touched", tmp_path / "ssh"
     # The role writes the history's pending file between the pre-check and the drill's first step.

@@ -51,7 +51,6 @@ def wanted(deployment: Deployment, **more: Any) -> dict[str, Any]:
     return {"sentinels": deployment.sentinel_addresses[0], "master_name": "mymaster", **QUICK, **more}
 
 
-@pytest.mark.exhaustive
 def test_example_hooks_create_alertmanager_silence_and_remove_it_on_success_or_failure(
     deployment: Deployment, workspace: Workspace, tmp_path: Path, alertmanager: tuple[str, list[tuple[str, str, Any]]]
 ) -> None:
@@ -81,7 +80,6 @@ def test_example_hooks_create_alertmanager_silence_and_remove_it_on_success_or_f
     assert [method for method, _path, _body in asked] == ["POST", "DELETE"]
 
 
-@pytest.mark.exhaustive
 def test_example_hook_writes_switchover_metrics_for_node_exporter(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:

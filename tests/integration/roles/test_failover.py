@@ -116,7 +116,7 @@ def patient_sentinels(deployment: Deployment) -> Iterator[None]:
 
 @pytest.mark.parametrize(
     ("moment", "outcome"),
-    [(TRIGGER, "switched"), pytest.param(FAREWELL, "unchanged", marks=pytest.mark.exhaustive)],
+    [(TRIGGER, "switched"), (FAREWELL, "unchanged")],
     ids=["before the trigger", "after the promotion"],
 )
 def test_role_retries_killed_module_once_without_second_switchover(
@@ -149,7 +149,6 @@ def test_role_retries_killed_module_once_without_second_switchover(
     deployment.wait_ready(60)
 
 
-@pytest.mark.exhaustive
 def test_retry_after_interruption_fails_when_master_is_not_requested_target(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -174,7 +173,6 @@ def test_retry_after_interruption_fails_when_master_is_not_requested_target(
     deployment.wait_ready(60)
 
 
-@pytest.mark.exhaustive
 def test_role_retries_switchover_once_after_losing_delegate_host(
     deployment: Deployment, workspace: Workspace, losing_host: str
 ) -> None:
@@ -197,7 +195,6 @@ HOST = "localhost"
 
 
 @pytest.mark.parametrize("killed", [False, True], ids=["to its end", "killed"])
-@pytest.mark.exhaustive
 def test_result_stays_correct_when_ansible_masks_hostname_equal_to_password(
     killed: bool, masked: Deployment, workspace: Workspace
 ) -> None:
@@ -280,7 +277,6 @@ def nobody() -> Iterator[tuple[str, list[object]]]:
     thread.join()
 
 
-@pytest.mark.exhaustive
 def test_misspelled_variables_are_all_refused_before_contacting_any_server(
     nobody: tuple[str, list[object]], workspace: Workspace
 ) -> None:
@@ -293,7 +289,6 @@ def test_misspelled_variables_are_all_refused_before_contacting_any_server(
     assert not asked
 
 
-@pytest.mark.exhaustive
 def test_unknown_prefixed_inventory_variable_is_refused_unless_allowlisted(
     nobody: tuple[str, list[object]], workspace: Workspace
 ) -> None:
@@ -311,7 +306,6 @@ def test_unknown_prefixed_inventory_variable_is_refused_unless_allowlisted(
     assert asked
 
 
-@pytest.mark.exhaustive
 def test_switchovers_and_refusals_are_recorded_and_shown_by_history_playbook(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -336,7 +330,6 @@ def test_switchovers_and_refusals_are_recorded_and_shown_by_history_playbook(
     deployment.wait_ready()
 
 
-@pytest.mark.exhaustive
 def test_check_mode_reports_plan_without_switchover_or_hooks(deployment: Deployment, workspace: Workspace) -> None:
     old = deployment.master()
     run = workspace.run("failover.yml", {**answers(deployment), **handlers()}, check=True)
@@ -349,7 +342,6 @@ def test_check_mode_reports_plan_without_switchover_or_hooks(deployment: Deploym
     assert not any(task.startswith("Own task") for task in run.tasks()), "a hook ran in check mode"
 
 
-@pytest.mark.exhaustive
 def test_hooks_can_read_plan_result_and_report_path(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -369,7 +361,6 @@ def test_hooks_can_read_plan_result_and_report_path(
     deployment.wait_ready()
 
 
-@pytest.mark.exhaustive
 def test_failing_before_hook_vetoes_switchover(deployment: Deployment, workspace: Workspace) -> None:
     old = deployment.master()
     run = workspace.run("failover.yml", {**answers(deployment), **handlers(veto=True), "failover_precheck": False})
@@ -383,7 +374,6 @@ def test_failing_before_hook_vetoes_switchover(deployment: Deployment, workspace
     assert run.message in report_of(run)
 
 
-@pytest.mark.exhaustive
 def test_failure_hook_runs_after_failed_postcheck_even_if_history_is_unwritable(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -405,7 +395,6 @@ def test_failure_hook_runs_after_failed_postcheck_even_if_history_is_unwritable(
     deployment.wait_ready()
 
 
-@pytest.mark.exhaustive
 def test_invalid_hook_file_fails_run_before_switchover(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -436,7 +425,6 @@ def test_failed_precheck_prevents_switchover_and_appears_in_report(
     assert 1 <= run.stdout.count("Attach more replicas") <= 2
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("precheck", [True, False])
 def test_misspelled_master_name_gives_one_error_listing_known_names(deployment, workspace, precheck):
     run = workspace.run("failover.yml", answers(deployment, failover_precheck=precheck) | {"master_name": "mymastr"})
@@ -444,7 +432,6 @@ def test_misspelled_master_name_gives_one_error_listing_known_names(deployment, 
     assert run.stdout.count("Use a name that exists") <= 2
 
 
-@pytest.mark.exhaustive
 def test_refused_plan_gives_one_error_when_before_hook_is_configured(
     deployment: Deployment, workspace: Workspace
 ) -> None:
@@ -454,7 +441,6 @@ def test_refused_plan_gives_one_error_when_before_hook_is_configured(
     assert 1 <= run.stdout.count("Find out what moved the master") <= 2
 
 
-@pytest.mark.exhaustive
 def test_a_check_that_was_waived_is_no_problem_in_the_report(deployment: Deployment, workspace: Workspace) -> None:
     """A replica on which writes are paused is not fit before the move. After the move it fails a check, and a second one if the master writes."""
     paused, target = deployment.replicas()
@@ -475,7 +461,6 @@ def test_a_check_that_was_waived_is_no_problem_in_the_report(deployment: Deploym
     deployment.wait_ready()
 
 
-@pytest.mark.exhaustive
 def test_playbook_fails_with_module_message_when_switchover_is_refused(
     deployment: Deployment, workspace: Workspace
 ) -> None:
@@ -490,7 +475,6 @@ def test_playbook_fails_with_module_message_when_switchover_is_refused(
     assert old.address in report_of(run)
 
 
-@pytest.mark.exhaustive
 def test_replica_killed_during_switchover_is_reported_with_remedy(deployment: Deployment, workspace: Workspace) -> None:
     target, victim = deployment.replicas()
     wanted = answers(
@@ -550,7 +534,6 @@ def test_replicas_that_come_after_the_time_of_the_module_are_waited_for(
     deployment.wait_ready(60)
 
 
-@pytest.mark.exhaustive
 def test_each_host_switches_its_own_master_when_run_once_is_false(workspace: Workspace) -> None:
     names = ("orders", "carts")
     with Deployment(masters=names, replicas=1, down_after_ms=2000) as deployment:
@@ -583,7 +566,6 @@ class TestConfirmation:
         return command_line(workspace, answers(deployment, confirm="true", **more))
 
     @pytest.mark.parametrize("word", ["yes", "no"])
-    @pytest.mark.exhaustive
     def test_confirmation_prompt_allows_switchover_only_on_yes(
         self, word: str, deployment: Deployment, workspace: Workspace
     ) -> None:
@@ -611,7 +593,6 @@ class TestConfirmation:
         else:
             assert "Not confirmed. Nothing was changed." in (terminal.before or "")
 
-    @pytest.mark.exhaustive
     def test_confirmation_without_terminal_refuses_switchover(
         self, deployment: Deployment, workspace: Workspace
     ) -> None:
@@ -629,7 +610,6 @@ class TestConfirmation:
         assert "Not confirmed. Nothing was changed." in done.stdout
         assert deployment.master() is old
 
-    @pytest.mark.exhaustive
     def test_confirmation_under_ansible_runner_fails_with_explanation(
         self, deployment: Deployment, workspace: Workspace
     ) -> None:

@@ -62,7 +62,7 @@ def writing_its_first_file(deployment: Deployment, node: Process) -> Iterator[No
 
 @pytest.mark.parametrize(
     "server",
-    [it if it == "redis-7.0" else pytest.param(it, marks=pytest.mark.exhaustive) for it in specs_to_test(*MAIN_SPECS)],
+    specs_to_test(*MAIN_SPECS),
 )
 @pytest.mark.timed
 def test_switchover_avoids_or_warns_about_replica_still_writing_first_aof(server: str) -> None:
@@ -82,7 +82,6 @@ def test_switchover_avoids_or_warns_about_replica_still_writing_first_aof(server
         assert "append-only" not in str(failover(target=first.address, check_mode=True)["notes"])
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("server", specs_to_test(*MAIN_SPECS))
 def test_plan_warns_of_a_first_rewrite_on_an_old_link_but_not_of_a_routine_one(server: str) -> None:
     with started(server) as three:

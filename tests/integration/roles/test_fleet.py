@@ -95,7 +95,6 @@ def test_fleet_switches_other_deployments_when_one_is_refused(fleet: Fleet, work
         assert f'href="{own.name}"' in text
 
 
-@pytest.mark.exhaustive
 def test_deployment_set_to_precheck_is_not_switched_when_first_is_set_to_failover(
     fleet: Fleet, workspace: Workspace
 ) -> None:
@@ -108,7 +107,6 @@ def test_deployment_set_to_precheck_is_not_switched_when_first_is_set_to_failove
     assert ran.artifacts["redis_ha_fleet_of_shop"]["masters"][0]["outcome"] == "switched"
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("first", "second", "check"), [("precheck", "failover", False), ("failover", "drain", True)])
 def test_read_only_fleet_run_only_warns_about_differing_fleet_role(
     fleet: Fleet, workspace: Workspace, first: str, second: str, check: bool
@@ -122,7 +120,6 @@ def test_read_only_fleet_run_only_warns_about_differing_fleet_role(
     assert [entry["role"] for name, entry in ran.artifacts.items() if "_fleet_of_" in name] == [first] * 2 * (not check)
 
 
-@pytest.mark.exhaustive
 def test_one_confirmation_covers_all_deployments_of_batch(fleet: Fleet, workspace: Workspace, tmp_path: Path) -> None:
     old = {name: fleet[name].master() for name in ("shop", "wiki")}
     hosts = tmp_path / "deployments.ini"
@@ -134,7 +131,6 @@ def test_one_confirmation_covers_all_deployments_of_batch(fleet: Fleet, workspac
     assert all(fleet[name].master() is not old[name] for name in old)
 
 
-@pytest.mark.exhaustive
 def test_fleet_drain_changes_only_selected_deployments(fleet: Fleet, workspace: Workspace) -> None:
     old = {name: fleet[name].master() for name in NAMES}
     hosts = {"192.0.2.21": old["shop"].host, "198.51.100.21": old["search"].host}
@@ -144,7 +140,6 @@ def test_fleet_drain_changes_only_selected_deployments(fleet: Fleet, workspace: 
     assert {name for name in NAMES if fleet[name].master() is not old[name]} == {"shop", "search"}
 
 
-@pytest.mark.exhaustive
 def test_failed_batch_stops_its_job_slice_and_fleet_report_merges_all_slices(
     fleet: Fleet, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -181,7 +176,6 @@ def test_failed_batch_stops_its_job_slice_and_fleet_report_merges_all_slices(
     )
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("serial", ["1", "2,1"], ids=["alone in a later batch", "beside one that goes on"])
 def test_unreachable_host_in_hook_fails_deployment_and_stops_later_batches(
     fleet: Fleet, workspace: Workspace, tmp_path: Path, serial: str
@@ -204,7 +198,6 @@ def test_unreachable_host_in_hook_fails_deployment_and_stops_later_batches(
     assert not stopped.artifacts["redis_ha_fleet_of_shop"]["failure"]
 
 
-@pytest.mark.exhaustive
 def test_blank_report_formats_falls_back_to_html_and_markdown(fleet: Fleet, workspace: Workspace) -> None:
     """The second batch also writes the report before it begins."""
     hosts, blank = inventory(fleet, ("shop", "chat")), {"report_formats": ""}

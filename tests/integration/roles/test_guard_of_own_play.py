@@ -9,7 +9,7 @@ import pytest
 
 from lab.sites.user_plays import LEAVE, NEXT, play, role_task
 
-pytestmark = [pytest.mark.exhaustive, pytest.mark.timeout(900)]
+pytestmark = pytest.mark.timeout(900)
 ASK = {
     "name": "Check that the master is not on this host",
     "redis_ha.sentinel.failover": {

@@ -7,8 +7,6 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import pytest
-
 FAILING = """
 - name: Move the virtual address
   ansible.builtin.fail:
@@ -50,7 +48,6 @@ def test_failed_after_hook_fails_run_without_undoing_switchover(deployment, work
     deployment.wait_ready()
 
 
-@pytest.mark.exhaustive
 def test_error_of_no_log_hook_stays_out_of_result_and_reports(deployment, workspace, tmp_path):
     (tmp_path / "secret.yml").write_text(SECRET)
     given = {

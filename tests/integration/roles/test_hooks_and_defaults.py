@@ -11,10 +11,9 @@ from lab.runners.modules import run_module
 from lab.sites.user_plays import play, role_task
 
 pytestmark = pytest.mark.timeout(900)
-exhaustive = pytest.mark.exhaustive
 
 
-@pytest.mark.parametrize("run_once", [True, pytest.param(False, marks=exhaustive)])
+@pytest.mark.parametrize("run_once", [True, False])
 def test_facts_delegated_by_hook_keep_their_per_host_values(own, run_once):
     for_each_host = {"loop": "{{ ansible_play_batch }}", "delegate_to": "{{ item }}", "delegate_facts": True}
     hook = [{"set_fact": {"old": "{{ item }}", "new": "{{ item }}"}, **for_each_host}, {"set_fact": {"shared": "all"}}]
@@ -31,7 +30,7 @@ def test_facts_delegated_by_hook_keep_their_per_host_values(own, run_once):
     assert ended.shown("HAS") == [f"{host} {host} {host} all" for host in ("east1", "east2", "east3")]
 
 
-@pytest.mark.parametrize("run_once", [pytest.param(True, marks=pytest.mark.ci), pytest.param(False, marks=exhaustive)])
+@pytest.mark.parametrize("run_once", [pytest.param(True, marks=pytest.mark.ci), False])
 def test_delegated_fact_is_filled_in_only_on_hosts_without_a_value(own, run_once):
     """On east3 the hook sets false to false, which does not show as a change."""
     delegated = {"delegate_to": "{{ item }}", "delegate_facts": True}
@@ -52,7 +51,7 @@ def test_delegated_fact_is_filled_in_only_on_hosts_without_a_value(own, run_once
     assert ended.shown("HAS") == ["east1 True east1 east1", "east2 False east2 east2", "east3 False default east1"]
 
 
-@pytest.mark.parametrize("run_once", [True, pytest.param(False, marks=exhaustive)])
+@pytest.mark.parametrize("run_once", [True, False])
 def test_flag_of_first_host_stays_there_and_shared_fact_replaces_old_values(own, run_once):
     """Only the hook's file shows that `is_master` is set for each host, because it changes only on the first."""
     delegated = {"delegate_to": "{{ item }}", "delegate_facts": True}
@@ -82,7 +81,7 @@ def test_flag_of_first_host_stays_there_and_shared_fact_replaces_old_values(own,
 
 @pytest.mark.parametrize(
     ("avoid", "status", "master"),
-    [(["east3"], 0, 0), pytest.param(["east2", "127.0.0.31"], 2, 1, marks=exhaustive)],
+    [(["east3"], 0, 0), (["east2", "127.0.0.31"], 2, 1)],
     ids=["another host", "the target's host"],
 )
 def test_avoid_in_module_defaults_blocks_switchover_only_to_avoided_hosts(own, avoid, status, master):

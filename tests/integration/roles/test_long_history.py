@@ -13,7 +13,7 @@ import pytest
 from lab.runners.playbooks import Workspace
 
 
-@pytest.mark.parametrize("moves", [1000, pytest.param(100_000, marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("moves", [1000, 100_000])
 def test_long_history_shows_newest_80_rows_unless_verbose(moves: int, workspace: Workspace, tmp_path: Path) -> None:
     records = (json.dumps({"master_name": f"m{number}", "outcome": "switched"}) for number in range(moves))
     (tmp_path / "moves.jsonl").write_text("\n".join([*["torn"] * 20, *records]))

@@ -58,7 +58,6 @@ class OnOnePort(Deployment):
         return replace(place, port=self.nodes()[0].port) if name and index else place
 
 
-@pytest.mark.exhaustive
 def test_failback_resolves_target_by_redis_ha_address_rather_than_ansible_host(workspace):
     with OnOnePort(host=HOSTS, down_after_ms=30_000) as three:
         three.ask_every_second()

@@ -38,7 +38,6 @@ def test_a_failback_passes_the_options_to_the_module(deployment: Deployment, wor
     assert "WARNING" not in strip_slow_save_warnings(run.stdout)
 
 
-@pytest.mark.exhaustive
 def test_rolling_maintenance_passes_switchover_options_to_drain_and_failback(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:

@@ -14,7 +14,6 @@ from lab.runners.manual_pages import code_blocks, replace_example_addresses
 from lab.sites.user_plays import LEAVE, NEXT, play, playbook, role_task
 
 pytestmark = pytest.mark.timeout(900)
-exhaustive = pytest.mark.exhaustive
 NOT_READY = {"precheck_min_fit_replicas": 3, "precheck_patience": 0}
 REPLICAS = {"east1": "slave", "east2": "slave"}
 AS_BEFORE = {"east1": "slave", "east2": "master"}
@@ -32,12 +31,12 @@ def show(label, *expressions):
     ("gate", "hosts", "error"),
     [
         (NOT_READY, "east1,east2", "precheck_failed"),
-        pytest.param(NOT_READY, "east2", "precheck_failed", marks=exhaustive),
-        pytest.param({"failover_before_tasks": "veto.yml"}, "east1,east2", "vetoed", marks=exhaustive),
-        pytest.param({"failover_confirm": True}, "east2", "not_confirmed", marks=exhaustive),
-        pytest.param({"failover_not_after": "2020-01-01T00:00:00Z"}, "east2", "too_late", marks=exhaustive),
-        pytest.param({"failover_not_after": "0300"}, "east2", "option_invalid", marks=exhaustive),
-        pytest.param({"failover_not_after": "0300"}, "east1,east2", "option_invalid", marks=exhaustive),
+        (NOT_READY, "east2", "precheck_failed"),
+        ({"failover_before_tasks": "veto.yml"}, "east1,east2", "vetoed"),
+        ({"failover_confirm": True}, "east2", "not_confirmed"),
+        ({"failover_not_after": "2020-01-01T00:00:00Z"}, "east2", "too_late"),
+        ({"failover_not_after": "0300"}, "east2", "option_invalid"),
+        ({"failover_not_after": "0300"}, "east1,east2", "option_invalid"),
     ],
 )
 def test_ignore_errors_continues_play_but_does_not_bypass_switchover_refusal(own, gate, hosts, error):
@@ -48,14 +47,12 @@ def test_ignore_errors_continues_play_but_does_not_bypass_switchover_refusal(own
     assert ended.shown("RESULT") == [f"False {error}"] * len(ended.went_on)
 
 
-@exhaustive
 def test_failed_result_survives_later_skipped_include_of_role(own):
     calls = (role_task("failover", ignore_errors=True), role_task("failover", "include_role", when=False))
     ended = own.run(play(*calls, show("RESULT", "failover_result is succeeded"), hosts="east2", vars=NOT_READY))
     assert (ended.moves, ended.shown("RESULT")) == (0, ["False"])
 
 
-@exhaustive
 def test_unreachable_host_in_before_hook_stops_all_hosts_despite_ignore_unreachable(own):
     own.write("ssh", "#!/bin/sh\nexit 255\n").chmod(0o755)
     own.write(
@@ -72,14 +69,12 @@ def test_unreachable_host_in_before_hook_stops_all_hosts_despite_ignore_unreacha
     assert (ended.status != 0, ended.moves, ended.went_on, "leader_lost" in ended.text) == (True, 0, {}, True)
 
 
-@exhaustive
 @pytest.mark.parametrize(("variables", "moves"), [({}, 1), (NOT_READY, 0)])
 def test_start_at_task_does_not_bypass_precheck(own, variables, moves):
     ended = own.run(play(role_task("failover"), vars=variables), words="--start-at-task 'Move the master'")
     assert (ended.moves, bool(ended.went_on)) == (moves, bool(moves))
 
 
-@exhaustive
 def test_start_at_task_still_selects_deployment_by_limit(own):
     ended = own.type(
         "ansible-playbook -i hosts redis_ha.sentinel.failover --limit west --start-at-task 'Move the master'"
@@ -97,7 +92,6 @@ def test_one_switchover_moves_master_off_all_hosts_of_serial_batch(own):
     assert (ended.text.count("changed=1"), ended.text.count("changed=0")) == (1, 1)
 
 
-@exhaustive
 def test_free_strategy_is_refused_unless_serial_is_1(own):
     free = play(role_task("failover"), strategy="free", vars={"failover_avoid": LEAVE})
     ended = own.run(free)
@@ -105,7 +99,6 @@ def test_free_strategy_is_refused_unless_serial_is_1(own):
     assert own.run({**free, "serial": 1}).went_on == REPLICAS
 
 
-@exhaustive
 def test_free_strategy_is_refused_when_hosts_use_different_sentinels_of_one_deployment(own):
     given = {"redis_ha_sentinels": "{{ own_sentinel }}", "redis_ha_run_once": False, "failover_avoid": LEAVE}
     ended = own.run(play(role_task("failover"), strategy="free", vars=given))
@@ -118,7 +111,6 @@ def test_precheck_covers_every_deployment_of_play(own):
     assert (ended.status, ended.went_on) == (2, AS_BEFORE)
 
 
-@exhaustive
 def test_play_with_multiple_deployments_is_refused_unless_run_once_is_false(own):
     both = play(role_task("failover"), hosts="east1,east2,west1,west2", vars={"failover_avoid": LEAVE})
     ended = own.run(both)
@@ -127,7 +119,6 @@ def test_play_with_multiple_deployments_is_refused_unless_run_once_is_false(own)
     assert (ended.status, ended.moves, list(ended.went_on.values())) == (0, 2, ["slave"] * 4)
 
 
-@exhaustive
 def test_failed_sentinel_login_does_not_merge_two_deployments_sharing_a_host(own):
     stale = {"redis_ha_sentinel_username": "nobody", "redis_ha_sentinel_password": "stale-password"}
     own.write("host_vars/east2", {**stale, "redis_ha_sentinels": f"east2:{own.east.sentinels[1].port}"})
@@ -139,7 +130,6 @@ def test_failed_sentinel_login_does_not_merge_two_deployments_sharing_a_host(own
     assert (ended.status, ended.moves, ended.went_on) == (2, 1, REPLICAS)
 
 
-@exhaustive
 def test_hosts_of_one_deployment_with_different_targets_are_refused(own):
     ended = own.run(play(role_task("failover"), vars={"failover_target": "{{ inventory_hostname }}"}))
     assert (ended.status, ended.moves, ended.went_on) == (2, 0, {})
@@ -148,7 +138,6 @@ def test_hosts_of_one_deployment_with_different_targets_are_refused(own):
     assert (ended.status, ended.moves, ended.went_on) == (0, 1, REPLICAS)
 
 
-@exhaustive
 @pytest.mark.parametrize(
     "variables",
     [
@@ -165,13 +154,11 @@ def test_hosts_with_different_connection_settings_switch_shared_master_once(own,
     assert (ended.status, ended.moves, ended.went_on) == (0, 1, REPLICAS)
 
 
-@exhaustive
 def test_role_switches_over_when_condition_skips_first_host(own):
     ended = own.run(play(role_task("failover", when="inventory_hostname == 'east2'"), vars={"failover_avoid": LEAVE}))
     assert (ended.status, ended.moves, ended.went_on["east2"], len(ended.went_on)) == (0, 1, "slave", 2)
 
 
-@exhaustive
 def test_skipped_roles_print_no_warnings(own):
     ended = own.run(
         play(*(role_task(name, when=False) for name in ("failover", "drain", "precheck", "drill", "report")))
@@ -185,14 +172,12 @@ def test_skipped_imported_playbook_prints_no_warnings_or_errors(own):
     assert not re.search(r"WARNING|ERROR|undefined", ended.text)
 
 
-@exhaustive
 def test_run_once_include_shares_result_and_failure_with_all_hosts(own):
     once = role_task("failover", "include_role", run_once=True)
     assert own.run(play(once, vars=NOT_READY)).went_on == {}
     assert own.run(play(once, show("RESULT", "failover_result.outcome"))).shown("RESULT") == ["switched"] * 2
 
 
-@exhaustive
 def test_run_once_include_is_refused_when_avoid_option_differs_per_host(own):
     call = role_task("failover", "include_role", vars={"failover_avoid": LEAVE})
     ended = own.run(play({**call, "run_once": True}))
@@ -200,7 +185,6 @@ def test_run_once_include_is_refused_when_avoid_option_differs_per_host(own):
     assert own.run(play(call)).went_on == REPLICAS
 
 
-@exhaustive
 def test_when_condition_on_current_master_is_refused_or_warned_except_on_include_role(own):
     master = "{{ lookup('redis_ha.sentinel.master', 'mymaster', sentinels=redis_ha_sentinels, result='parts') }}"
     variables = {"master": master, "failover_avoid": LEAVE, "drain_hosts": LEAVE}
@@ -213,7 +197,6 @@ def test_when_condition_on_current_master_is_refused_or_warned_except_on_include
     assert (ended.status, ended.moves, "on include_role" in ended.text) == (0, 1, True)
 
 
-@exhaustive
 def test_hooks_run_once_and_share_registered_variables_with_all_hosts(own):
     own.write("hook.yml", [{"command": "echo 4711", "register": "silence"}, show("HOOK", "1")])
     ended = own.run(
@@ -222,7 +205,6 @@ def test_hooks_run_once_and_share_registered_variables_with_all_hosts(own):
     assert (ended.moves, ended.shown("HOOK"), ended.shown("SILENCE")) == (1, ["1"], ["4711"] * 2)
 
 
-@exhaustive
 def test_host_of_other_deployment_without_master_name_fails_alone_with_hint(own):
     own.write("web", f"web1 redis_ha_sentinels={own.west.sentinel_addresses[0]}\n")
     ended = own.run(play(hosts="east1,east2,web1", roles=["redis_ha.sentinel.failover"]), words="-i web")
@@ -230,7 +212,6 @@ def test_host_of_other_deployment_without_master_name_fails_alone_with_hint(own)
     assert "set redis_ha_master_name" in ended.text
 
 
-@exhaustive
 def test_module_in_included_tasks_switches_once_under_free_strategy(own):
     own.write(
         "move.yml", [{"redis_ha.sentinel.failover": {"sentinels": "{{ own_sentinel }}", "master_name": "mymaster"}}]
@@ -243,7 +224,6 @@ def test_module_in_included_tasks_switches_once_under_free_strategy(own):
 # ---- the user's variables --------------------------------------------------------------------------------------------
 
 
-@exhaustive
 def test_role_refuses_unprefixed_safety_variables_and_warns_about_unprefixed_target(own):
     with_role = play(hosts="east2", roles=["redis_ha.sentinel.failover"])
     ended = own.run(with_role, words="-e avoid=east3 -e expected_master=192.0.2.1:1 -e confirm=true")
@@ -260,7 +240,6 @@ def test_playbook_does_not_leak_localhost_variables_into_later_plays(own):
     assert own.run(*plays, words="--limit west").shown("COLOUR") == ["green False"] * 3
 
 
-@exhaustive
 def test_limited_playbook_falls_back_to_localhost_variables_and_failure_stops_later_plays(own):
     own.write("hook.yml", [show("HOOK", "ticket", "teams[1]", "retries + 1")])
     lent = {
@@ -274,7 +253,6 @@ def test_limited_playbook_falls_back_to_localhost_variables_and_failure_stops_la
     assert (ended.status, ended.moves, ended.went_on, ended.shown("HOOK")) == (2, 0, {}, ["CHG-west1 b 2"])
 
 
-@exhaustive
 def test_a_later_play_on_localhost_keeps_the_python_of_the_inventory(own):
     own.write("controller", "localhost\n")
     own.write("group_vars/all", {"ansible_python_interpreter": "/site/python"})
@@ -287,7 +265,6 @@ def test_a_later_play_on_localhost_keeps_the_python_of_the_inventory(own):
     assert (ended.status, ended.moves, ended.shown("PYTHON")) == (0, 1, ["/site/python"])
 
 
-@exhaustive
 def test_a_hook_can_call_a_module_though_the_python_of_localhost_lacks_redis_py(own):
     bare = own.write("bare-python", f'#!/bin/sh\nexec {own.workspace.python} -S "$@"\n')
     bare.chmod(0o755)
@@ -301,7 +278,6 @@ def test_a_hook_can_call_a_module_though_the_python_of_localhost_lacks_redis_py(
     assert (ended.status, ended.moves, ended.shown("PYTHON")) == (0, 1, ["True"])
 
 
-@exhaustive
 @pytest.mark.parametrize(
     ("defaults", "moves", "said"),
     [
@@ -329,7 +305,6 @@ def test_switchover_honors_per_host_avoid_option_from_module_defaults(own):
     assert (ended.status, ended.moves, ended.went_on) == (0, 1, REPLICAS)
 
 
-@exhaustive
 @pytest.mark.parametrize(
     ("defaults", "variables", "status", "said"),
     [
@@ -353,7 +328,6 @@ def workflow_job(own, plays, artifacts=None, check=False):
     return own.workspace.run("site.yml", given, project=own.workspace.folder, inventory=hosts, check=check)
 
 
-@exhaustive
 def test_each_deployment_of_play_is_checked_against_its_own_approved_plan(own):
     plays = [play(role_task("failover"), hosts="east1,east2,west1")]
     approved = workflow_job(own, plays, check=True).artifacts
@@ -368,7 +342,6 @@ def test_each_deployment_of_play_is_checked_against_its_own_approved_plan(own):
     assert list(ran.artifacts.values()) == [{}], "only the plan that was carried out is used up"
 
 
-@exhaustive
 def test_approved_plan_allows_later_batch_after_earlier_batch_switched_master(own):
     plays = [play(role_task("failover"), hosts="east2,east1", serial=1, vars={"failover_avoid": LEAVE})]
     approved = workflow_job(own, plays, check=True).artifacts
@@ -378,7 +351,6 @@ def test_approved_plan_allows_later_batch_after_earlier_batch_switched_master(ow
     assert own.east.master() is not own.east.nodes()[0]
 
 
-@exhaustive
 def test_playbook_tolerates_unrelated_variables_and_templates_other_hosts_at_most_once(own):
     address = (
         f"{{{{ lookup('pipe', 'echo ' ~ inventory_hostname ~ ' >>{own.workspace.folder}/asked; echo 192.0.2.1') }}}}"
@@ -392,7 +364,6 @@ def test_playbook_tolerates_unrelated_variables_and_templates_other_hosts_at_mos
     assert (ended.status, ended.moves, len(asked)) == (0, 1, len(set(asked)))
 
 
-@exhaustive
 def test_a_second_rolling_maintenance_leaves_the_hosts_of_the_first_alone(own):
     own.write("work.yml", [show("WORK", "inventory_hostname")])
     plays = [
@@ -409,7 +380,6 @@ def test_a_second_rolling_maintenance_leaves_the_hosts_of_the_first_alone(own):
     assert (ended.status, ended.shown("WORK")) == (0, ["east1", "west1"])
 
 
-@exhaustive
 def test_host_with_wildcard_in_its_name_is_selected_literally(own):
     variables = {"redis_ha_sentinels": own.west.sentinel_addresses[0], "redis_ha_master_name": "mymaster"}
     own.write("odd", {"odd": {"hosts": {"east*": {}}, "vars": variables}})
@@ -421,7 +391,6 @@ def test_host_with_wildcard_in_its_name_is_selected_literally(own):
     assert (ended.status, ended.moves, own.east.master().host[-1], ended.shown("LATER")) == (0, 1, "2", ["1"])
 
 
-@exhaustive
 def test_password_in_drill_command_is_masked_in_output_and_reports(own):
     secret = "hush-4711"
     failing = "sh -c 'echo wrong password {{ redis_ha_redis_password }} >&2; exit 1'"
@@ -442,7 +411,6 @@ def test_password_in_drill_command_is_masked_in_output_and_reports(own):
     ] * 3
 
 
-@exhaustive
 def test_status_names_each_deployment_selected_by_limit(own):
     ended = own.type("ansible-playbook -i hosts redis_ha.sentinel.status --limit east,west")
     assert sorted(re.findall(r"The deployment of (\w+)", ended.text)) == ["east1", "west1"]
@@ -460,7 +428,6 @@ def of_the_page(own, name, group):
     return {**found, "hosts": group, "gather_facts": False, "tasks": tasks}
 
 
-@exhaustive
 @pytest.mark.parametrize("name", ["Patch the hosts of mymaster", "Patch hosts that have several masters"])
 def test_a_patching_play_of_the_page_never_patches_the_master(own, name):
     ended = own.run(of_the_page(own, name, "east"))
@@ -468,7 +435,6 @@ def test_a_patching_play_of_the_page_never_patches_the_master(own, name):
     assert ended.text.count("Run the post-check of mymaster") >= 3
 
 
-@exhaustive
 def test_documented_play_patches_master_host_last_with_one_switchover(own):
     find = of_the_page(own, "Find the host of the master", "east")
     ended = own.run(find, of_the_page(own, "Patch the hosts of mymaster", "patch_first:patch_last"))
@@ -476,7 +442,6 @@ def test_documented_play_patches_master_host_last_with_one_switchover(own):
     assert set(ended.went_on.values()) == {"slave"}
 
 
-@exhaustive
 def test_documented_patch_play_reports_refused_drain_and_skips_patching(own):
     ended = own.run(
         of_the_page(own, "Patch hosts that have several masters", "east2"), words="-e drain_min_sentinels=4"
@@ -484,7 +449,6 @@ def test_documented_patch_play_reports_refused_drain_and_skips_patching(own):
     assert (ended.status, ended.moves, ended.went_on, "east2 was not patched: " in ended.text) == (2, 0, {}, True)
 
 
-@exhaustive
 def test_documented_play_switches_no_master_unless_all_deployments_pass_precheck(own):
     both = of_the_page(own, "Leave the first host of every deployment", "east,west")
     both["vars"]["failover_avoid"] = both["vars"]["failover_avoid"].replace("1$", "2$")

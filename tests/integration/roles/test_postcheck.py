@@ -29,7 +29,6 @@ def answers(deployment: Deployment, **more: Any) -> dict[str, Any]:
     return {"redis_ha_sentinels": deployment.sentinel_addresses[0], "redis_ha_master_name": "mymaster", **more}
 
 
-@pytest.mark.exhaustive
 def test_marker_key_reaches_every_replica_and_has_ttl(deployment: Deployment, workspace: Workspace) -> None:
     wanted = answers(
         deployment, postcheck_marker="true", postcheck_marker_key_prefix="proof:", postcheck_marker_ttl=600
@@ -47,7 +46,6 @@ def test_marker_key_reaches_every_replica_and_has_ttl(deployment: Deployment, wo
     assert len(deployment.master().command("KEYS", "proof:*")) == 1
 
 
-@pytest.mark.exhaustive
 def test_postcheck_fails_when_master_rejects_marker_key(deployment: Deployment, workspace: Workspace) -> None:
     master = deployment.master()
     master.command("CONFIG", "SET", "maxmemory", "1", "maxmemory-policy", "noeviction")
@@ -150,7 +148,6 @@ def longest_silence_s(run: PlaybookRun) -> float:
 
 
 @pytest.mark.timeout(1200)
-@pytest.mark.exhaustive
 def test_postcheck_waits_for_500_mb_full_resync_and_shows_progress(
     workspace: Workspace, seen_down: Callable[[Deployment, Process], bool]
 ) -> None:

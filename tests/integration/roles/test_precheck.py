@@ -21,7 +21,6 @@ def answers(deployment: Deployment, **more: Any) -> dict[str, Any]:
     return {"sentinels": ",".join(deployment.sentinel_addresses), "master_name": "mymaster", **more}
 
 
-@pytest.mark.exhaustive
 def test_precheck_passes_healthy_deployment_and_exports_expected_master(
     deployment: Deployment, workspace: Workspace
 ) -> None:
@@ -41,7 +40,6 @@ def test_precheck_passes_healthy_deployment_and_exports_expected_master(
     assert "changed=0 " in run.stdout
 
 
-@pytest.mark.exhaustive
 def test_precheck_works_in_check_mode_despite_broken_inventory_python_interpreter(
     deployment: Deployment, workspace: Workspace
 ) -> None:
@@ -67,7 +65,6 @@ def broken(deployment: Deployment, seen_down: Callable[[Deployment, Process], bo
     deployment.wait_ready()
 
 
-@pytest.mark.exhaustive
 def test_precheck_reports_all_failures_at_once_and_accepts_waivers_by_name(
     broken: Deployment, workspace: Workspace
 ) -> None:

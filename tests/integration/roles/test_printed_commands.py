@@ -136,7 +136,7 @@ def test_failback_printed_by_ad_hoc_call_works_and_runs_on_inventory_host(stagin
     assert staging.master() is old
 
 
-@pytest.mark.parametrize("looking", ["status", pytest.param("precheck", marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("looking", ["status", "precheck"])
 def test_recover_command_printed_by_status_or_precheck_works_when_pasted(staging, workspace, looking):
     replicas = staging.replicas()
     for sentinel in staging.sentinels:
@@ -147,7 +147,6 @@ def test_recover_command_printed_by_status_or_precheck_works_when_pasted(staging
     assert staging.master() in replicas
 
 
-@pytest.mark.exhaustive
 def test_failover_command_printed_by_status_replaces_dead_master_when_pasted(staging, workspace):
     replicas = staging.replicas()
     kill_master(staging)
@@ -156,7 +155,6 @@ def test_failover_command_printed_by_status_replaces_dead_master_when_pasted(sta
     assert "check=false" not in failback_in(output)
 
 
-@pytest.mark.exhaustive
 def test_printed_failback_with_hook_requires_redacted_extra_var_again(staging, workspace):
     old = staging.master()
     failback = failback_in(
@@ -170,7 +168,6 @@ def test_printed_failback_with_hook_requires_redacted_extra_var_again(staging, w
     assert staging.master() is old
 
 
-@pytest.mark.exhaustive
 def test_command_suggested_by_refused_recover_works_when_pasted(staging, workspace):
     node_faults.block_sentinel_role_changes(staging)
     state = broken_deployments.two_masters_were_written_to(staging)

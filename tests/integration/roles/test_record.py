@@ -204,7 +204,6 @@ def test_a_rolling_maintenance_that_was_killed_with_the_second_host_down_resumes
     assert "No acknowledged write was lost." in output
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("kills", "repeated"),
     [
@@ -250,7 +249,6 @@ def test_rolling_maintenance_resumes_after_kill_at_every_stage(two_masters, work
     assert_every_move_is_on_record(workspace, two_masters, before, output)
 
 
-@pytest.mark.exhaustive
 def test_rolling_rerun_finishes_killed_switchover_and_prints_working_resume_and_failback(two_masters, workspace):
     before = places(two_masters)
     for sentinel in two_masters.sentinels:
@@ -271,7 +269,6 @@ def test_rolling_rerun_finishes_killed_switchover_and_prints_working_resume_and_
     assert places(two_masters) == before
 
 
-@pytest.mark.exhaustive
 def test_the_failback_of_a_drill_has_the_options_that_the_drill_needed(deployment, workspace):
     """One Sentinel is down, and the post-check cannot pass, so that the drill does not move the master back itself."""
     old, down = deployment.master(), deployment.sentinels[2]
@@ -304,7 +301,6 @@ def test_the_failback_of_a_drill_has_the_options_that_the_drill_needed(deploymen
     deployment.wait_ready()
 
 
-@pytest.mark.exhaustive
 def test_failback_printed_by_fleet_uses_deployment_password_from_inventory(workspace):
     with protected("mymaster") as deployment:
         old = deployment.master()

@@ -58,7 +58,6 @@ def test_recover_playbook_repairs_only_broken_master_and_writes_report_and_histo
     assert "failback" not in run.stdout
 
 
-@pytest.mark.exhaustive
 def test_recover_promotes_nothing_when_refused_unconfirmed_or_in_check_mode(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:

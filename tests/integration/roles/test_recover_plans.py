@@ -87,7 +87,6 @@ def test_workflow_protects_diverged_node_shows_data_loss_and_recovers_after_appr
     assert (deployment.master(), keys_of(second), is_held(second)) == (second, keys, False)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("approver", ["workflow", "prompt"])
 @pytest.mark.parametrize("change", ["node", "loss", "more writes"])
 def test_recover_refuses_when_target_or_data_loss_differs_from_approved_plan(
@@ -122,7 +121,6 @@ def test_recover_refuses_when_target_or_data_loss_differs_from_approved_plan(
     assert (info(stale)["role"], len(keys_of(stale))) == (("slave", 20) if change == "node" else ("master", 57))
 
 
-@pytest.mark.exhaustive
 def test_diverged_node_is_protected_before_prompt_and_keeps_data_with_keep_diverged(
     deployment: Deployment, workspace: Workspace
 ) -> None:
@@ -138,7 +136,6 @@ def test_diverged_node_is_protected_before_prompt_and_keeps_data_with_keep_diver
     assert (info(second)["role"], keys_of(second)) == ("slave", keys)
 
 
-@pytest.mark.exhaustive
 def test_a_declined_plan_leaves_no_hold_on_the_replica_that_sentinel_promotes(workspace: Workspace) -> None:
     with deployment_with_default_timers(down_after_ms=600_000) as deployment:
         master, *replicas = deployment.nodes()
@@ -152,7 +149,6 @@ def test_a_declined_plan_leaves_no_hold_on_the_replica_that_sentinel_promotes(wo
         ] * 2
 
 
-@pytest.mark.exhaustive
 def test_recover_playbook_protects_master_given_in_nodes_but_unknown_to_sentinels(
     deployment: Deployment, workspace: Workspace
 ) -> None:
@@ -170,7 +166,6 @@ def test_recover_playbook_protects_master_given_in_nodes_but_unknown_to_sentinel
     assert (run.status, result_of(run)["error"], is_held(second)) == ("failed", "target_needed", True)
 
 
-@pytest.mark.exhaustive
 def test_recover_playbook_compares_and_protects_diverged_data_with_all_sentinels_down(
     deployment: Deployment, workspace: Workspace
 ) -> None:
@@ -186,7 +181,6 @@ def test_recover_playbook_compares_and_protects_diverged_data_with_all_sentinels
     assert shows_the_comparison(run.stdout), run.stdout
 
 
-@pytest.mark.exhaustive
 def test_recover_plan_warns_of_growing_data_loss_and_real_run_recounts_keys(deployment: Deployment) -> None:
     master, second, replica = deployment.nodes()
     diverge(deployment, second)
@@ -204,7 +198,6 @@ def test_recover_plan_warns_of_growing_data_loss_and_real_run_recounts_keys(depl
     assert any("100 only on" in line for line in result["table"]), result
 
 
-@pytest.mark.exhaustive
 def test_refused_recovery_workflow_prints_survey_answers_and_working_command(
     deployment: Deployment, workspace: Workspace
 ) -> None:
@@ -225,7 +218,6 @@ def shows_the_comparison(output: str) -> bool:
     return any(re.search(r"\b37 .*only", line) and '"' not in line for line in output.splitlines())
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("way", ["localhost", "away", "delegate"])
 def test_recover_prints_data_comparison_when_run_locally_remotely_or_delegated(
     way: str, deployment: Deployment, workspace: Workspace, tmp_path: Path

@@ -85,8 +85,7 @@ def killed_afterwards(workspace, variables):
 
 
 @pytest.mark.timeout(1200)
-@pytest.mark.parametrize("kills", [False, pytest.param(True, marks=pytest.mark.exhaustive)], ids=["at once", "killed"])
-@pytest.mark.ci
+@pytest.mark.parametrize("kills", [pytest.param(False, marks=pytest.mark.ci), True], ids=["at once", "killed"])
 def test_host_is_replaced_under_load_without_losing_writes(kills, deployment, spares, workspace, tmp_path):
     old, (old_sentinel, *staying) = {name: deployment.master(name) for name in NAMES}, deployment.sentinels
     new = {name: spares.node(NEW) for name in NAMES}
@@ -136,7 +135,6 @@ def test_host_is_replaced_under_load_without_losing_writes(kills, deployment, sp
     assert f"No reachable Sentinel lists a server on {OLD}." in again.stdout
 
 
-@pytest.mark.exhaustive
 @pytest.mark.timeout(900)
 def test_replace_host_plans_in_check_mode_and_stops_when_new_node_lacks_acl_user(deployment, spares, workspace):
     new = {name: spares.node(NEW) for name in NAMES}
@@ -207,7 +205,6 @@ def test_replace_host_plan_refuses_bad_input_and_unusable_servers_up_front(deplo
     assert info(deployment, new)["error"] == "too_few_sentinels"
 
 
-@pytest.mark.exhaustive
 @pytest.mark.timeout(900)
 @pytest.mark.parametrize(
     ("command", "delivered"),
@@ -236,7 +233,6 @@ def test_replace_host_finishes_killed_switchover_without_losing_writes(
             assert written[name].lost(client) == 0
 
 
-@pytest.mark.exhaustive
 def test_a_master_that_comes_to_the_old_host_during_the_prompt_is_not_moved(deployment, spares, workspace):
     new = {name: spares.node(NEW) for name in NAMES}
     spares.sentinel(NEW)

@@ -90,7 +90,6 @@ def masters(fleet: Deployment) -> dict[str, str]:
 
 
 @pytest.mark.timeout(2400)
-@pytest.mark.exhaustive
 def test_failed_rolling_restart_resumes_and_restarts_each_host_once_without_loss(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -157,7 +156,6 @@ def move_back_as_typed(fleet: Deployment, workspace: Workspace, state: Path) -> 
     assert (master["name"], master["lossless"]) == (name, True), "what is in its place stays"
 
 
-@pytest.mark.exhaustive
 def test_rolling_maintenance_fails_when_limit_excludes_requested_hosts(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -201,7 +199,6 @@ def test_rolling_maintenance_stops_at_host_whose_servers_stay_down_and_resumes_t
     fleet.wait_ready()
 
 
-@pytest.mark.exhaustive
 def test_rolling_maintenance_resumes_when_only_replica_was_left_cordoned(workspace: Workspace, tmp_path: Path) -> None:
     work, state = tmp_path / "work.yml", tmp_path / "state.json"
     given = {"rolling_cordon": True, "rolling_min_replicas": 0, "rolling_maintenance_tasks": str(work)}
@@ -218,7 +215,6 @@ def test_rolling_maintenance_resumes_when_only_replica_was_left_cordoned(workspa
         assert (priority(first_master), priority(replica)) == (100, 100)
 
 
-@pytest.mark.exhaustive
 def test_host_stays_cordoned_until_its_maintenance_succeeds(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -246,7 +242,6 @@ exec {python} "$@"
 """
 
 
-@pytest.mark.exhaustive
 def test_a_host_stays_up_if_the_drain_was_killed(fleet: Deployment, workspace: Workspace, tmp_path: Path) -> None:
     """A module that was killed says nothing, and its masters may still be on the host."""
     python = tmp_path / "python"
@@ -261,7 +256,6 @@ def test_a_host_stays_up_if_the_drain_was_killed(fleet: Deployment, workspace: W
     assert restarter.restarted == []
 
 
-@pytest.mark.exhaustive
 def test_rolling_maintenance_with_sentinel_down_requires_lowered_min_sentinels(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -284,7 +278,6 @@ def test_rolling_maintenance_with_sentinel_down_requires_lowered_min_sentinels(
     assert masters(fleet) == before
 
 
-@pytest.mark.exhaustive
 def test_rolling_maintenance_refuses_host_missing_from_inventory(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -293,7 +286,6 @@ def test_rolling_maintenance_refuses_host_missing_from_inventory(
     assert not (tmp_path / "state.json").exists()
 
 
-@pytest.mark.exhaustive
 def test_rolling_maintenance_refuses_unreadable_state_file(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -306,7 +298,6 @@ def test_rolling_maintenance_refuses_unreadable_state_file(
     ]
 
 
-@pytest.mark.exhaustive
 def test_a_host_is_not_done_before_the_handlers_of_its_maintenance(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -325,7 +316,6 @@ def test_a_host_is_not_done_before_the_handlers_of_its_maintenance(
     assert json.loads(state.read_text())["done"] == []
 
 
-@pytest.mark.exhaustive
 def test_rolling_check_mode_prints_host_order_and_changes_nothing(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -341,7 +331,6 @@ def order_said_by(run: PlaybookRun) -> list[str]:
     return re.findall(r"^ *\d+\. (\S+):", "\n".join(run.result("Show the order of the hosts")["msg"]), re.MULTILINE)
 
 
-@pytest.mark.exhaustive
 def test_awx_rolling_job_in_check_mode_prints_host_order_and_changes_nothing(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -359,7 +348,6 @@ def test_awx_rolling_job_in_check_mode_prints_host_order_and_changes_nothing(
     assert not (tmp_path / "state.json").exists()
 
 
-@pytest.mark.exhaustive
 def test_rolling_restart_output_shows_inventory_names(workspace: Workspace, tmp_path: Path) -> None:
     with (
         Deployment(replicas=2, host=HOSTS[:3], down_after_ms=15_000) as three,
@@ -375,7 +363,6 @@ def test_rolling_restart_output_shows_inventory_names(workspace: Workspace, tmp_
     assert "(redis-" not in json.dumps(run.artifacts["redis_ha_rolling"])
 
 
-@pytest.mark.exhaustive
 def test_per_host_hooks_run_in_order_and_hook_failure_stops_whole_batch(workspace: Workspace, tmp_path: Path) -> None:
     """Only Sentinels are on redis-4 and redis-5, so they go together."""
     for stage in ("before", "maintenance", "after", "failure"):
@@ -396,7 +383,6 @@ def test_per_host_hooks_run_in_order_and_hook_failure_stops_whole_batch(workspac
     assert "redis-5: redis-5" in stopped["msg"], "Ansible itself says only that an item has failed"
 
 
-@pytest.mark.exhaustive
 @pytest.mark.timeout(900)
 def test_waiver_allows_upgrading_last_old_version_replica_that_skips_writes(
     workspace: Workspace, tmp_path: Path

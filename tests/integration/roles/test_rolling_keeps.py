@@ -29,7 +29,7 @@ from lab.sites.host_maintenance import DowntimeTracker, Restarter, managed_inven
 
 HOSTS = ("127.0.0.1", "127.0.0.2", "127.0.0.3")
 PLAYBOOK = "redis_ha.sentinel.rolling_maintenance"
-pytestmark = [pytest.mark.exhaustive, pytest.mark.timeout(1200)]
+pytestmark = pytest.mark.timeout(1200)
 
 
 @dataclass

@@ -24,7 +24,7 @@ MEGABYTE = 2**20
 
 
 @pytest.fixture(
-    params=["redis-7.0", *(pytest.param(it, marks=pytest.mark.exhaustive) for it in ("redis-6.0", "valkey-9.1"))]
+    params=["redis-7.0", *(pytest.param(it, marks=pytest.mark.nightly) for it in ("redis-6.0", "valkey-9.1"))]
 )
 def pair(request: pytest.FixtureRequest) -> Iterator[tuple[Process, Process]]:
     with Deployment(request.param, replicas=1, sentinels=0, node_config=["maxmemory 100mb"]) as started:

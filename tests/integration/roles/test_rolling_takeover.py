@@ -17,7 +17,6 @@ from lab.servers.replica_priority import priority
 from lab.sites.host_maintenance import shorten_sentinel_info_period
 
 pytestmark = pytest.mark.timeout(1500)
-exhaustive = pytest.mark.exhaustive
 TOO_SMALL, ENOUGH = 2_000_000, 200_000_000
 
 
@@ -77,7 +76,6 @@ def test_rollout_of_too_low_maxmemory_stops_after_first_replica(three, roll):
     assert cordoned(three) == [False, True, False]
 
 
-@exhaustive
 def test_rerun_keeps_stopping_until_too_low_maxmemory_is_corrected(three, roll):
     for _attempt in range(2):
         assert (roll(three, TOO_SMALL).status, limits(three)) == ("failed", [0, TOO_SMALL, 0])
@@ -87,7 +85,6 @@ def test_rerun_keeps_stopping_until_too_low_maxmemory_is_corrected(three, roll):
     assert cordoned(three) == [False] * 3
 
 
-@exhaustive
 def test_corrected_rerun_repairs_too_low_maxmemory_on_all_replicas(three, roll):
     waived = roll(three, TOO_SMALL, waivers="fit_replicas")
     assert (waived.status, limits(three)) == ("failed", [0, TOO_SMALL, TOO_SMALL]), waived.stdout
@@ -105,7 +102,6 @@ class SentinelsApart(Deployment):
         return place if name else replace(place, host=self._hosts[len(HOSTS) + index])
 
 
-@exhaustive
 def test_a_dead_sentinel_outside_the_inventory_only_causes_a_warning(roll):
     with SentinelsApart(host=(*HOSTS, "127.0.0.5", "127.0.0.6", "127.0.0.7"), down_after_ms=30_000) as apart:
         shorten_sentinel_info_period(apart.sentinels)

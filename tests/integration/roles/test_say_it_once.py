@@ -50,7 +50,7 @@ def test_remedies_work_on_nodes_without_config_file(without_files: Deployment) -
     assert remedies().keys() == {"config_file"}
 
 
-@pytest.mark.parametrize("precheck", [True, pytest.param(False, marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("precheck", [True, False])
 def test_missing_config_files_are_reported_once(
     without_files: Deployment, workspace: Workspace, precheck: bool
 ) -> None:
@@ -71,7 +71,6 @@ def test_avoiding_the_only_host_suggests_a_target_that_works(deployment: Deploym
     assert deployment.master().address == target
 
 
-@pytest.mark.exhaustive
 def test_unwritable_files_are_found_beforehand_and_reported_once(deployment: Deployment, workspace: Workspace) -> None:
     deployment.wait_ready()
     with unwritable_files(deployment):
@@ -101,7 +100,7 @@ FURTHER_REFUSALS = [
     ("playbook", "variables", "cause", "code"),
     [
         ("failover", {"precheck_min_fit_replicas": 3, "precheck_patience": 0}, "3 are required", "precheck_failed"),
-        *(pytest.param(*case, marks=pytest.mark.exhaustive) for case in FURTHER_REFUSALS),
+        *FURTHER_REFUSALS,
     ],
 )
 def test_refused_playbook_shows_cause_in_last_error_and_error_code_in_summary(
@@ -113,7 +112,6 @@ def test_refused_playbook_shows_cause_in_last_error_and_error_code_in_summary(
     assert f"outcome   refused (error code {code})" in run.stdout, run.stdout
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("playbook", ["precheck", "status"])
 def test_passed_checks_are_listed_only_in_verbose_mode(
     deployment: Deployment, workspace: Workspace, playbook: str

@@ -20,7 +20,7 @@ RENAMED = "Hush-4711"
 
 
 @pytest.fixture(
-    params=[None, *(pytest.param(case, marks=pytest.mark.exhaustive) for case in ENDS)],
+    params=[None, *(pytest.param(case, marks=pytest.mark.nightly) for case in ENDS)],
     ids=lambda case: case.core if case else "in use",
 )
 def programs(request, tmp_path):

@@ -34,7 +34,6 @@ echo "$host" >last-host
 cat answer-$$
 exit $ended
 """
-exhaustive = pytest.mark.exhaustive
 
 
 @dataclass
@@ -124,9 +123,7 @@ def questions(deployment):
     ]
 
 
-@pytest.mark.parametrize(
-    "limit", ["staging,localhost", *(pytest.param(limit, marks=exhaustive) for limit in ("staging", "stg3"))]
-)
+@pytest.mark.parametrize("limit", ["staging,localhost", "staging", "stg3"])
 def test_the_limit_selects_the_deployment_and_hooks_stay_on_the_controller(site, limit):
     old, asked = site.master_host, questions(site.production)
     for number in (1, 2, 3):
@@ -141,9 +138,7 @@ def test_the_limit_selects_the_deployment_and_hooks_stay_on_the_controller(site,
     assert {path.suffix for path in site.workspace.reports.iterdir()} == {".html", ".md", ""}
 
 
-@pytest.mark.parametrize(
-    "source", ["group_vars/all", *(pytest.param(name, marks=exhaustive) for name in ("host_vars/localhost", "hosts"))]
-)
+@pytest.mark.parametrize("source", ["group_vars/all", "host_vars/localhost", "hosts"])
 def test_limit_to_staging_is_refused_when_hosts_inherit_production_sentinels(site, source):
     sentinel, asked = site.production.sentinel_addresses[0], questions(site.production)
     site.write("group_vars/all", {})
@@ -155,7 +150,6 @@ def test_limit_to_staging_is_refused_when_hosts_inherit_production_sentinels(sit
     assert questions(site.production) == asked
 
 
-@exhaustive
 def test_limit_matching_multiple_deployments_works_for_status_but_not_drain(site):
     status, output = site.run("status --limit redis", ANSIBLE_SHOW_CUSTOM_STATS="1")
     assert status == 0
@@ -165,7 +159,6 @@ def test_limit_matching_multiple_deployments_works_for_status_but_not_drain(site
     assert (status, "limit_ambiguous" in output, "sentinel.fleet" in output) == (2, True, True)
 
 
-@exhaustive
 def test_status_with_a_limit_fails_if_there_is_no_master(site):
     with Deployment("redis-7.0", host=["127.0.0.11", "127.0.0.12", "127.0.0.13"], down_after_ms=600_000) as broken:
         site.write("group_vars/all", {"redis_ha_sentinels": broken.sentinel_addresses[0]})
@@ -175,7 +168,6 @@ def test_status_with_a_limit_fails_if_there_is_no_master(site):
     assert (status, master.address in output) == (2, True)
 
 
-@exhaustive
 @pytest.mark.parametrize(
     "words", ["status --limit staging", "fleet -i hosts --limit staging -e fleet_hosts=production"]
 )
@@ -185,7 +177,6 @@ def test_playbook_fails_when_limit_selects_no_deployment(site, words):
     assert "selects no deployment" in " ".join(output.split())
 
 
-@exhaustive
 def test_rolling_maintenance_honors_limit_and_delegates_to_host_not_under_maintenance(site):
     work = site.write("work.yml", [{"command": f"touch {site.workspace.folder}/done-{{{{ inventory_hostname }}}}"}])
     command = f"rolling_maintenance --limit stg1 -e rolling_maintenance_tasks={work} -e rolling_state_file=state"
@@ -196,7 +187,7 @@ def test_rolling_maintenance_honors_limit_and_delegates_to_host_not_under_mainte
     assert [path.name for path in site.workspace.folder.glob("done-*")] == ["done-stg1"]
 
 
-@pytest.mark.parametrize("delegates", ["staging", pytest.param(["stg1", "stg2", "stg3"], marks=exhaustive)])
+@pytest.mark.parametrize("delegates", ["staging", ["stg1", "stg2", "stg3"]])
 def test_modules_run_on_first_reachable_delegate_with_redis_py(site, delegates):
     site.write("dead-stg1", "")
     site.without_redis_py("stg2")
@@ -206,7 +197,6 @@ def test_modules_run_on_first_reachable_delegate_with_redis_py(site, delegates):
     assert site.staging.master().address in output
 
 
-@exhaustive
 def test_precheck_warns_when_only_one_delegate_host_is_usable(site):
     command = "precheck --limit staging -e redis_ha_delegate_to=stg1,stg2"
     status, output = site.run(command)
@@ -216,7 +206,6 @@ def test_precheck_warns_when_only_one_delegate_host_is_usable(site):
     assert (status, "Only stg1" in output) == (0, True)
 
 
-@exhaustive
 def test_switchover_is_refused_with_report_when_no_delegate_is_reachable(site):
     site.write("dead-stg1", "")
     status, output = site.run("failover --limit staging -e redis_ha_delegate_to=stg1")
@@ -224,7 +213,6 @@ def test_switchover_is_refused_with_report_when_no_delegate_is_reachable(site):
     assert "stg1 is unreachable" in next(site.workspace.reports.glob("*.md")).read_text()
 
 
-@exhaustive
 @pytest.mark.parametrize("last_words", ['"checks"', '"outcome": "switched"'], ids=["pre-check", "move"])
 def test_next_delegate_takes_over_from_lost_one_without_second_switchover(site, last_words):
     old, promotions = site.master_host, site.promotions()
@@ -235,7 +223,6 @@ def test_next_delegate_takes_over_from_lost_one_without_second_switchover(site, 
     assert site.master_host != old
 
 
-@exhaustive
 def test_drain_losing_its_delegate_writes_report_and_prints_working_resume_command(site):
     old = site.master_host
     site.write(f"dying-{'stg2' if old == 'stg1' else 'stg1'}", '"outcome": "switched"')
@@ -250,7 +237,6 @@ def test_drain_losing_its_delegate_writes_report_and_prints_working_resume_comma
     assert site.master_host != old
 
 
-@exhaustive
 def test_error_explains_why_configured_password_did_not_reach_module(site):
     sentinel = site.staging.sentinel_addresses[0]
     assert "--limit staging" in site.run(f"precheck -e sentinels={sentinel}")[1]
@@ -260,7 +246,6 @@ def test_error_explains_why_configured_password_did_not_reach_module(site):
     assert "redis_ha_redis_password is set" in site.workspace.type(f"ansible stg1 -i hosts --check -m {module}")[1]
 
 
-@exhaustive
 @pytest.mark.parametrize(
     ("words", "named"), [("", "(redis_ha_delegate_to)"), ("-e redis_ha_delegate_to=stg2", "ran on stg2")]
 )
@@ -270,7 +255,6 @@ def test_unreachable_sentinel_error_names_delegate_or_suggests_setting_one(site,
     assert (status, named in " ".join(output.split())) == (2, True), output
 
 
-@exhaustive
 def test_documented_multi_deployment_inventory_works_for_switchover(site):
     (variables,) = (block.text for block in code_blocks() if block.text.startswith("# group_vars/staging/"))
     # In the lab each Sentinel has another port.
@@ -284,7 +268,6 @@ def test_documented_multi_deployment_inventory_works_for_switchover(site):
     assert site.master_host != old
 
 
-@exhaustive
 def test_documented_play_switches_over_when_ssh_and_redis_addresses_differ(site):
     ((play,),) = (
         yaml.safe_load(block.text)
@@ -300,7 +283,6 @@ def test_documented_play_switches_over_when_ssh_and_redis_addresses_differ(site)
     assert site.master_host != old
 
 
-@exhaustive
 def test_unreachable_delegate_is_skipped_under_mitogen(site):
     plugins = Path(importlib.util.find_spec("ansible_mitogen").origin).parent / "plugins/strategy"
     site.write("host_vars/stg1", {"ansible_ssh_executable": "/bin/false"})
@@ -310,7 +292,6 @@ def test_unreachable_delegate_is_skipped_under_mitogen(site):
     assert (status, "stg1 is unreachable" in output) == (0, True)
 
 
-@exhaustive
 def test_drill_over_ssh_reports_stderr_of_failed_stop_command(site):
     commands = {"drill_stop_command": "sh -c 'echo no such unit >&2; exit 1'", "drill_start_command": "true"}
     site.write("drill.yml", {**commands, "drill": True, "drill_become": False, "drill_stop_timeout": 2})

@@ -16,13 +16,11 @@ from lab.servers.replica_priority import priority
 from lab.sites.user_plays import play, role_task
 
 pytestmark = pytest.mark.timeout(900)
-SHORT_FORM = {("drain", "ignore_errors"), ("drain", "run_once"), ("postcheck", "rescue"), ("failover", "when")}
 
 
 def marks_of(role, keyword):
     # With `when`, two replicas may take over. The preferred one does so only if the module is faster than Sentinel.
-    timed = [pytest.mark.timed] if keyword == "when" and role in MOVING else []
-    return timed if (role, keyword) in SHORT_FORM else [*timed, pytest.mark.exhaustive]
+    return [pytest.mark.timed] if keyword == "when" and role in MOVING else []
 
 
 ROWS = [pytest.param(*row, marks=marks_of(*row[:2])) for row in PATCHING_ROWS]
@@ -59,7 +57,6 @@ def test_roles_in_patch_play_handle_ansible_keywords_as_on_earlier_releases(own,
         )
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("role", "keyword"), [row[:2] for row in OTHER_ROWS])
 def test_ansible_keywords_do_not_bypass_safety_checks_of_non_patching_roles(own, role, keyword):
     only_plans = keyword == "check" and role in ("move_back", "drill")
@@ -69,7 +66,6 @@ def test_ansible_keywords_do_not_bypass_safety_checks_of_non_patching_roles(own,
     assert [priority(node) for node in own.east.nodes()] == [100] * 3
 
 
-@pytest.mark.exhaustive
 def test_cordon_role_covers_all_hosts_of_batch(own):
     own.run(play(role_task("cordon"), vars=OPTIONS["cordon"]))
     cordoned = [priority(node) > 100 for node in own.east.nodes()]

@@ -7,8 +7,6 @@ from __future__ import annotations
 
 import re
 
-import pytest
-
 from bench.light_writers import LightWriters
 from lab import Deployment
 from lab.faults.unwritable_config import LAYOUTS, read_only_files, unwritable_files
@@ -17,7 +15,6 @@ from lab.runners.playbooks import Workspace
 from lab.sites.host_maintenance import DowntimeTracker, Restarter, managed_inventory, shorten_sentinel_info_period
 
 
-@pytest.mark.exhaustive
 def test_playbook_fails_on_unwritable_configs_unless_rewrite_config_is_false(
     deployment: Deployment, workspace: Workspace
 ) -> None:

@@ -126,9 +126,7 @@ def assert_nothing_is_dropped(seen):
     assert seen["hook"] == WRITTEN
 
 
-@pytest.mark.parametrize(
-    "cases", [CASES[:2], pytest.param(CASES[2:], marks=pytest.mark.exhaustive)], ids=["two", "the rest"]
-)
+@pytest.mark.parametrize("cases", [CASES[:2], CASES[2:]], ids=["two", "the rest"])
 def test_literal_templated_and_vaulted_options_are_read_from_inventory_and_play_vars(workspace, tmp_path, cases):
     hosts = {f"case{number}": variables(*case) for number, case in enumerate(cases)}
     playbook = imported("cases") + "".join(imported("plain", variables(*case)) for case in cases)
@@ -138,9 +136,7 @@ def test_literal_templated_and_vaulted_options_are_read_from_inventory_and_play_
         assert_nothing_is_dropped(seen)
 
 
-@pytest.mark.parametrize(
-    "case", [CASES[0], *(pytest.param(it, marks=pytest.mark.exhaustive) for it in CASES[1:])], ids=str
-)
+@pytest.mark.parametrize("case", CASES, ids=str)
 def test_literal_templated_and_vaulted_extra_vars_override_inventory(workspace, tmp_path, case):
     (tmp_path / "extra.yml").write_text(variables(*case))
     hosts = {"other": json.dumps(dict.fromkeys(LONG.values(), "other"))}

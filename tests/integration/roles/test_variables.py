@@ -81,9 +81,7 @@ BLANK_ANSWERS = {
 }
 
 
-@pytest.mark.parametrize(
-    "playbook", ["failover", *(pytest.param(name, marks=pytest.mark.exhaustive) for name in list(BLANK_ANSWERS)[1:])]
-)
+@pytest.mark.parametrize("playbook", BLANK_ANSWERS)
 def test_blank_awx_survey_answers_count_as_unset(site, workspace, tmp_path, playbook):
     """From ansible-core 2.19 on, Ansible reads `!unsafe ''` as null, and `!unsafe '0012345'` as a number."""
     needed = {
@@ -155,7 +153,7 @@ def test_hooks_see_effective_options_under_prefixed_role_variable_names(site, wo
     assert site.master("shop") is master
 
 
-@pytest.mark.parametrize("playbook", ["move_back", pytest.param("rolling_maintenance", marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("playbook", ["move_back", "rolling_maintenance"])
 def test_playbooks_acting_on_all_masters_ignore_master_name_with_warning(site, workspace, tmp_path, playbook):
     needed = {
         "move_back": {"move_back_targets": {"shop": site.master("shop").address}, "move_back_report": False},
@@ -243,7 +241,6 @@ def test_ad_hoc_module_options_accept_inventory_host_and_group_names(site, works
     assert [node["address"] for node in result["nodes"]] == [site.master("shop").address]
 
 
-@pytest.mark.exhaustive
 def test_hostname_resolving_to_a_server_wins_over_same_inventory_alias(workspace, tmp_path):
     with Deployment("redis-7.0", replicas=1, sentinels=1, host=("127.0.0.1", HOSTS[0])) as two:
         if socket.getaddrinfo("localhost", None)[0][4][0] != "127.0.0.1":
@@ -255,7 +252,6 @@ def test_hostname_resolving_to_a_server_wins_over_same_inventory_alias(workspace
         assert (result["outcome"], result["new_master"]["host"]) == ("planned", HOSTS[0])
 
 
-@pytest.mark.exhaustive
 def test_drain_and_failback_accept_inventory_host_names(site, workspace, tmp_path):
     old = {name: site.master(name) for name in NAMES}
     left = host(old["shop"])
@@ -299,7 +295,6 @@ def test_playbook_without_sentinels_explains_how_to_set_them(nobody, workspace, 
     assert "-e sentinels=" in output
 
 
-@pytest.mark.exhaustive
 def test_undefined_variable_fails_only_its_own_deployment_in_fleet(site, workspace):
     hosts = "[deployments]\ngood master_name=shop\nbad master_name='{{ gone }}'\n"
     run = workspace.run("fleet.yml", {"sentinels": site.sentinel_addresses}, inventory=hosts)

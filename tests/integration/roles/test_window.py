@@ -89,7 +89,6 @@ def test_drain_under_load_reports_no_loss_and_prints_working_failback(workspace,
     }
 
 
-@pytest.mark.exhaustive
 def test_drain_honors_avoid_option_and_takes_master_name_only_from_extra_vars(two_masters, workspace):
     first, second = two_masters.master_names
     before = places(two_masters)
@@ -143,12 +142,10 @@ UNCONFIRMED = {"confirm": "y"}, "needs an interactive terminal"
         pytest.param("move_back", *LATE, id="late-move_back"),
         pytest.param("rolling_maintenance", *LATE, id="late-rolling_maintenance"),
         pytest.param("drill", *UNCONFIRMED, id="confirm-drill"),
-        pytest.param("drain", *LATE, id="late-drain", marks=pytest.mark.exhaustive),
-        pytest.param("move_back", *UNCONFIRMED, id="confirm-move_back", marks=pytest.mark.exhaustive),
-        pytest.param(
-            "rolling_maintenance", *UNCONFIRMED, id="confirm-rolling_maintenance", marks=pytest.mark.exhaustive
-        ),
-        pytest.param("drill", *LATE, id="late-drill", marks=pytest.mark.exhaustive),
+        pytest.param("drain", *LATE, id="late-drain"),
+        pytest.param("move_back", *UNCONFIRMED, id="confirm-move_back"),
+        pytest.param("rolling_maintenance", *UNCONFIRMED, id="confirm-rolling_maintenance"),
+        pytest.param("drill", *LATE, id="late-drill"),
     ],
 )
 def test_missed_deadline_or_confirmation_stops_playbook_with_report_and_history_entry(
@@ -168,7 +165,6 @@ def test_missed_deadline_or_confirmation_stops_playbook_with_report_and_history_
     assert "evaluated_to" not in run.stdout
 
 
-@pytest.mark.exhaustive
 def test_drain_switches_masters_after_confirmation_at_prompt(two_masters, workspace):
     own = host_of(next(iter(places(two_masters).values())))
     line = f"ansible-playbook redis_ha.sentinel.drain -e sentinels={two_masters.sentinel_addresses[0]} -e drain_hosts={own} -e confirm=true"
@@ -183,7 +179,6 @@ def test_drain_switches_masters_after_confirmation_at_prompt(two_masters, worksp
     assert own not in map(host_of, places(two_masters).values())
 
 
-@pytest.mark.exhaustive
 def test_rolling_maintenance_finishes_current_host_at_deadline_and_resumes_later(two_masters, workspace, tmp_path):
     """The maintenance of the first host puts the clock of the others forward, beyond the window."""
     state, record, log = tmp_path / "state", tmp_path / "moves.jsonl", tmp_path / "log"
@@ -228,7 +223,6 @@ def test_rolling_maintenance_finishes_current_host_at_deadline_and_resumes_later
     assert not {"changed", "failed"} & json.loads(state.read_text()).keys()
 
 
-@pytest.mark.exhaustive
 def test_fleet_history_names_each_deployment_even_when_precheck_fails(two_masters, workspace, tmp_path):
     sentinel = two_masters.sentinel_addresses[0]
     hosts = "".join(

@@ -61,7 +61,6 @@ def ad_hoc(workspace, options, module="failover", more=""):
 # ---- lists and addresses -------------------------------------------------------------------------------------------
 
 
-@pytest.mark.exhaustive
 def test_failover_and_drain_accept_host_lists_with_mixed_separators(three_hosts, workspace):
     own, second, third = around(three_hosts)
     run = workspace.run("failover.yml", given(three_hosts, avoid=f"{second}, {own}\r, 127.0.0.9", **QUICK))
@@ -77,7 +76,6 @@ def test_failover_and_drain_accept_host_lists_with_mixed_separators(three_hosts,
     assert "No server of the selected masters was found on 127.0.0.9" in run.stdout
 
 
-@pytest.mark.exhaustive
 def test_module_accepts_sentinel_url_comma_separated_hosts_and_target_without_port(three_hosts, workspace):
     own, second, third = around(three_hosts)
     url = f"redis+sentinel://{','.join(three_hosts.sentinel_addresses)}/mymaster"
@@ -93,7 +91,6 @@ def test_module_accepts_sentinel_url_comma_separated_hosts_and_target_without_po
     assert "is not the host of any known node of mymaster: write one of" in nowhere["msg"]
 
 
-@pytest.mark.exhaustive
 def test_sentinels_can_be_given_as_host_port_pairs_or_dicts(three_hosts, workspace, tmp_path):
     pairs = [[host(it), it.port] for it in three_hosts.sentinels]
     mappings = [{"host": name, "port": port} for name, port in pairs]
@@ -117,7 +114,6 @@ def test_sentinels_can_be_given_as_host_port_pairs_or_dicts(three_hosts, workspa
     assert run.result("Found")["msg"] == three_hosts.master().address
 
 
-@pytest.mark.exhaustive
 def test_extra_var_split_at_space_is_refused_and_works_when_quoted(workspace):
     start = f"ansible-playbook redis_ha.sentinel.failover -e sentinels={NOBODY} -e master_name=m -e failover_report=no"
     status, output = workspace.type(f'{start} -e "avoid=one, two"')
@@ -137,7 +133,6 @@ def test_errors_point_out_data_node_given_as_sentinel_and_newline_in_password(th
 # ---- guards --------------------------------------------------------------------------------------------------------
 
 
-@pytest.mark.exhaustive
 def test_boolean_options_treat_y_and_t_as_true(three_hosts, workspace):
     old = three_hosts.master()
     run = workspace.run("failover.yml", given(three_hosts, confirm="y", failover_precheck="t", **QUICK))
@@ -147,14 +142,12 @@ def test_boolean_options_treat_y_and_t_as_true(three_hosts, workspace):
 
 
 @pytest.mark.parametrize("name", ["failover_expected_master", "expected_master", "redis_ha_redis_password"])
-@pytest.mark.exhaustive
 def test_a_variable_that_is_set_but_undefined_is_refused_by_name(workspace, name):
     inventory = f"{LOCAL} {name}='{{{{ planned }}}}' drain_hosts='{{{{ elsewhere }}}}'\n"
     run = workspace.run("failover.yml", {"sentinels": NOBODY, "master_name": "m"}, inventory=inventory)
     assert run.message.startswith(f"No server was contacted: {name} is set, but 'planned' in it is undefined")
 
 
-@pytest.mark.exhaustive
 def test_blank_survey_answer_keeps_inventory_deadline_enforced_in_check_mode(three_hosts, workspace):
     inventory = f"{LOCAL} failover_not_after=2020-01-01T00:00:00Z precheck_waivers=clocks report_title=CHG0004711\n"
     blank = dict.fromkeys(("not_after", "precheck_waivers", "report_title", "confirm", "min_sentinels", "tls"), "")
@@ -165,7 +158,6 @@ def test_blank_survey_answer_keeps_inventory_deadline_enforced_in_check_mode(thr
     assert "CHG0004711" in Path(handed_on["report_files"]["html"]).read_text()
 
 
-@pytest.mark.exhaustive
 def test_relative_not_after_deadline_counts_from_start_of_role(three_hosts, workspace, tmp_path):
     """The operator's own task waits until the time of the request line is over."""
     wait = {
@@ -193,14 +185,12 @@ def test_blank_avoid_or_expected_master_warns_and_lone_comma_is_refused(three_ho
 
 
 @pytest.mark.parametrize("inventory", ["shop\n", "[deployments\nshop\n"], ids=["no group", "does not parse"])
-@pytest.mark.exhaustive
 def test_fleet_fails_with_explanation_when_inventory_has_no_deployments(workspace, inventory):
     run = workspace.run("fleet.yml", {"fleet_role": "failover"}, inventory=inventory)
     assert run.status == "failed"
     assert "no host of the inventory matches deployments" in run.message
 
 
-@pytest.mark.exhaustive
 def test_legacy_and_unrelated_variables_do_not_block_run(three_hosts, workspace):
     inventory = f"{LOCAL} validate_certs=false redis_ha_enabled=true drain_max_parallel=2\n"
     answers = given(three_hosts, align="false", report_recipient="ops", failover_precheck=False, **QUICK)
@@ -260,7 +250,6 @@ def test_playbook_refuses_every_option_it_does_not_support(workspace, playbook, 
 
 @pytest.mark.parametrize(("playbook", "fleet_role"), ACTING)
 @pytest.mark.parametrize("by_short_names", [False, True], ids=["own names", "short names"])
-@pytest.mark.exhaustive
 def test_every_supported_playbook_option_is_returned_by_validation_task(
     workspace, playbook, fleet_role, by_short_names
 ):
@@ -317,7 +306,6 @@ def test_role_tasks_use_every_option_and_do_not_bypass_validation(role):
 # ---- text ----------------------------------------------------------------------------------------------------------
 
 
-@pytest.mark.exhaustive
 def test_printed_failback_works_for_master_name_with_jinja_and_quotes(workspace):
     name = "{{7*7}}'s"
     with Deployment("redis-7.0", replicas=1, sentinels=1) as deployment:
@@ -335,7 +323,6 @@ def test_printed_failback_works_for_master_name_with_jinja_and_quotes(workspace)
         assert old.command("ROLE")[0] == "master"
 
 
-@pytest.mark.exhaustive
 def test_similar_deployment_names_get_separate_reports_and_escape_codes_are_not_printed(three_hosts, workspace):
     hosts = {"a b": {"redis_ha_master_name": "mymaster"}, "a_b": {"redis_ha_master_name": "x\x1b[2J\x1b]0;y\x07"}}
     inventory = {"deployments": {"vars": {"redis_ha_sentinels": three_hosts.sentinel_addresses}, "hosts": hosts}}

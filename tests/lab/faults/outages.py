@@ -27,9 +27,8 @@ SLOW_SYNC = ["repl-diskless-sync yes", "repl-diskless-sync-delay 600"]
 """A master with these lines lets its replicas wait for their full synchronization, as one with much data does."""
 HOLD = "redis_ha.sentinel:hold"
 
-exhaustive = pytest.mark.exhaustive
 on_every_version = pytest.mark.parametrize(
-    "spec", [spec if spec == "redis-7.0" else pytest.param(spec, marks=exhaustive) for spec in VERSIONS]
+    "spec", [spec if spec == "redis-7.0" else pytest.param(spec, marks=pytest.mark.nightly) for spec in VERSIONS]
 )
 
 

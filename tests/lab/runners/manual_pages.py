@@ -33,7 +33,7 @@ _RESTART = "ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory 
 RUN_ELSEWHERE = {
     "make bench BENCH_ARGS='--page docs/internals/benchmarks.md'": "tests/integration/bench/test_measure.py",
     "make demo": "tests/integration/lab/test_demo.py",
-    "make integration": "tests/integration/pages/test_make.py",
+    "make run": "tests/integration/pages/test_make.py",
     "make lab": "tests/integration/pages/test_tutorial.py",
     "ansible-playbook awx/setup.yml": "tests/integration/awx/test_setup.py",
     "ansible-playbook redis_ha.sentinel.drill": "tests/integration/roles/test_drill.py",
@@ -64,7 +64,6 @@ NOT_RUN = {
     "make molecule": f"needs containers; {_TYPED}, and the suite molecule runs the same scenario",
     "make quick": f"is a part of the tests, of which this is one; {_TYPED}",
     "make test": f"is the first step of .ci/run; {_TYPED}",
-    "make unit": f"is a suite of its own; {_TYPED}",
 }
 
 

@@ -92,7 +92,7 @@ def known_specs() -> tuple[str, ...]:
 
 
 def conda_forge_specs() -> tuple[str, ...]:
-    """The servers that `make servers` tests. Only conda-forge has them."""
+    """The servers that only `make matrix` tests. Only conda-forge has them."""
     return tuple(source.key for source in _FURTHER_SOURCES)
 
 

@@ -72,7 +72,7 @@ def once(model, word, action):
     model.before_order = strike
 
 
-@pytest.mark.parametrize("seeds", [range(100), pytest.param(range(100, 1000), marks=pytest.mark.exhaustive)], ids=str)
+@pytest.mark.parametrize("seeds", [range(100), pytest.param(range(100, 1000), marks=pytest.mark.nightly)], ids=str)
 def test_no_write_is_discarded_without_accept_loss_and_one_master_remains(seeds):
     ends = Counter(recover_and_verify(broken(seed), seed) for seed in seeds)
     assert ends["switched"] > len(seeds) / 3, "refusing everything would discard nothing, too"
@@ -80,9 +80,7 @@ def test_no_write_is_discarded_without_accept_loss_and_one_master_remains(seeds)
 
 
 # With seed 125, all nodes follow an unreachable server that Sentinel does not know.
-@pytest.mark.parametrize(
-    "seeds", [[*range(4), 125], pytest.param(range(4, 150), marks=pytest.mark.exhaustive)], ids=str
-)
+@pytest.mark.parametrize("seeds", [[*range(4), 125], pytest.param(range(4, 150), marks=pytest.mark.nightly)], ids=str)
 def test_rerun_after_kill_at_any_command_ends_with_same_master_and_data(seeds):
     for model in (loading_master(), *map(broken, seeds)):
         options = {"nodes": NODES}
