@@ -381,7 +381,7 @@ def limit_warnings(groups: Sequence[MasterGroup], hosts: Sequence[str], limit: C
     """Warn if a master has to leave one of ``hosts``, and may move to a host that ``--limit`` leaves out."""
     heirs = {node.host for it in groups for host in hosts if it.master_on([host]) for node in it.candidates([host])}
     outside = sorted(heirs - {"", *limit})
-    return [f"Warning: {beyond_limit(outside)}"] if limit and outside else []
+    return [beyond_limit(outside)] if limit and outside else []
 
 
 def _too_few_replicas(group: MasterGroup, batch: Sequence[str], min_replicas: int) -> str:

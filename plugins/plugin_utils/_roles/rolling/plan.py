@@ -168,7 +168,7 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
     warnings = [*_warn_of_failing_starts(inputs), *refused_writes(inputs.masters, groups, in_turn)]
     warnings += [*warn_of_unmatched_sentinels(groups), *(repair.warning for repair in repairs)]
     warnings += [f"Warning: {obstacle}" for obstacle in shared_machine_obstacles(groups, in_turn)]
-    warnings += limit_warnings(groups, in_turn, inputs.selected)
+    doubts += limit_warnings(groups, in_turn, inputs.selected)
     return {
         **nothing,
         "notes": doubts,

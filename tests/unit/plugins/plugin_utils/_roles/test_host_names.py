@@ -121,7 +121,7 @@ def test_drill_and_failback_name_the_nearest_host():
 )
 def test_maintenance_warns_if_a_master_may_move_out_of_the_limit(host, limit, outside):
     found = plan(asked(SHOP, hosts=by_address("db1", "db2", "db3"), wanted=[host], selected=limit))
-    warnings = [line for line in found["lines"] if "--limit only selects the deployment" in line]
+    warnings = [line for line in found["notes"] if "--limit only selects the deployment" in line]
     assert [f"nodes on {outside} from" in line for line in warnings] == [True] * bool(outside)
 
 
