@@ -17,6 +17,8 @@ description:
   - It runs the same checks as M(redis_ha.sentinel.health_check) before a switchover, and needs the same permissions. It
     leaves out C(persistence) and C(sentinel_placement), because those warn about things that you may have chosen
     deliberately.
+  - It also warns, as C(refused_clients), of writes that a replica is refusing now. If a replica has refused any write
+    since its start, that takes up to 1.5 s longer.
   - The servers are queried only once, so a run just after a failover may report a problem that clears up by itself.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
@@ -45,7 +47,8 @@ options:
     description:
       - Fail if RV(status) is this or worse, with the error V(not_well) and the full result. V(warning) includes
         V(critical).
-      - A warning from the check C(announced_name) or C(module_arguments) is reported, but does not fail the task.
+      - A warning from the check C(announced_name), C(module_arguments) or C(refused_clients) is reported, but does not
+        fail the task.
       - The task always fails if no Sentinel can be queried, or none knows O(master_name).
     type: str
     choices: [never, critical, warning]

@@ -18,7 +18,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.record imp
 MOVE = Path(__file__).resolve().parents[2] / "plugins/module_utils/_move"
 FILES = {".".join(path.relative_to(MOVE).with_suffix("").parts): path for path in sorted(MOVE.rglob("*.py"))}
 LAYERS = (
-    *("values", "record", "result", "publishers", "stranded", "context"),
+    *("values", "record", "result", "publishers", "arrivals", "stranded", "context"),
     *("queries", "commands", "faults", "steps", "strategies"),
     *("single_move", "move_to_target", "main"),
 )

@@ -41,8 +41,9 @@ class ProbeResults:
             not send.
         config_saves: For each Sentinel: why it could not save its configuration; empty if it could.
         role_saves: For each node whose role may change or has changed: why CONFIG REWRITE failed; empty if it did not.
-        clients: For each node: its connections. Only after a switchover.
-        refusals: For each node: its counts of rejected commands at the last sample. Only after a switchover.
+        clients: For each node: its connections.
+        refusals: For each node: its counts of rejected commands at the last sample. Only after a switchover, and for
+            the status.
         later: A later sample of the replication of each node.
         write_rate_bytes_s: How fast the master's offset grew between the first and the last sample.
         coordination_refused: For each node and user of the Sentinels: the commands of a coordinated failover that it

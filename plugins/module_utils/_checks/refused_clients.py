@@ -8,8 +8,11 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from dataclasses import replace
+
+from .._model.address import Address
 from .._model.finding import WARNING, Check, finding, not_known, ok
-from .._model.refusals import MAY_WRITE, PUBLISHING, clients_in_words, parse_refusals, senders, writers
+from .._model.refusals import MAY_WRITE, PUBLISHING, REFUSED_CLIENTS, clients_in_words, parse_refusals, senders, writers
 from .._model.snapshot import NodeView
 from .._model.wording import joined
 from .context import CheckContext
@@ -20,23 +23,17 @@ MAX_IDLE_S = 10
 
 
 @CheckSpec(
-    "refused_clients",
-    "No client [still writes or publishes to a read-only replica](clients.md#clients-that-stay-at-the-old-master).",
+    REFUSED_CLIENTS,
+    "No client [still writes or publishes to a read-only replica](clients.md#clients-that-stay-at-the-old-master)."
+    " The status reports such writes, too. This warning does not trigger `fail_on`.",
     after=250,
     statuses=(WARNING,),
+    is_advisory=True,
 )
 def check_refused_clients(context: CheckContext) -> list[Check]:
-    replicas = [
-        node for node in context.nodes if node.replication and not node.is_master and node.replication.read_only
-    ]
+    replicas = _read_only_replicas(context)
     checks = [
-        finding(
-            WARNING,
-            f"the replica {node.address} {seen}",
-            "Point these clients to the master. If they come through a proxy that has switched by now, send "
-            f"CLIENT KILL TYPE normal to {node.address}. docs/reference/clients.md has settings for libraries and for "
-            "HAProxy.",
-        )
+        _warning(node, seen)
         for node in replicas
         for seen in (_refused_writes(context, node), _published_messages(context, node))
         if seen
@@ -45,6 +42,31 @@ def check_refused_clients(context: CheckContext) -> list[Check]:
     if checks or not unasked:
         return checks or [ok("no client was seen to write to a replica")]
     return [not_known(f"CLIENT LIST could not be read on {joined(unasked)}")]
+
+
+def refused_write_warnings(context: CheckContext) -> list[Check]:
+    """Return only the warnings about writes, for the status. A client may publish on a replica on purpose."""
+    found = ((node, _refused_writes(context, node)) for node in _read_only_replicas(context))
+    return [replace(_warning(node, seen), name=REFUSED_CLIENTS) for node, seen in found if seen]
+
+
+def replicas_that_have_refused(context: CheckContext) -> list[Address]:
+    """Return the replicas whose counters show a refused write, however long ago."""
+    return [node.address for node in _read_only_replicas(context) if parse_refusals(node.info).writes]
+
+
+def _read_only_replicas(context: CheckContext) -> list[NodeView]:
+    return [node for node in context.nodes if node.replication and not node.is_master and node.replication.read_only]
+
+
+def _warning(replica: NodeView, seen: str) -> Check:
+    return finding(
+        WARNING,
+        f"the replica {replica.address} {seen}",
+        "Point these clients to the master. If they come through a proxy that has switched by now, send "
+        f"CLIENT KILL TYPE normal to {replica.address}. docs/reference/clients.md has settings for libraries and for "
+        "HAProxy.",
+    )
 
 
 def _refused_writes(context: CheckContext, replica: NodeView) -> str:

@@ -181,7 +181,7 @@ def _without_a_move(row: Row, plan: Plan | None, check_mode: bool) -> dict[str, 
             "remedy": refused.remedy,
         }
     planned = {"phase": "plan", "strategy": text_or_none(plan.strategy), "promotion": text_or_none(plan.promotion)}
-    notes = [*plan.notes, *plan.promotion_notes]
+    notes = [*plan.notes, *plan.pause_notes]
     if row.unsaved and check_mode:
         # It is not ``planned``: callers take that for a master that is still on these hosts.
         return {

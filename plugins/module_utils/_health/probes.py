@@ -102,11 +102,12 @@ def run_probes(
     later, rate = sample_replication(pool, snapshot, clock)
     probes = ProbeResults(
         held={address: None if isinstance(answer, Exception) else answer for address, answer in held.items()},
+        clients=known_rows,
         later=later,
         write_rate_bytes_s=rate,
     )
     if not moving_soon:
-        return replace(probes, clients=known_rows, refusals=_refusals(pool, known_rows))
+        return replace(probes, refusals=count_refusals(pool, known_rows))
     wants_abort = any(view.version == NEEDS_FAILOVER_ABORT for view in snapshot.reachable_sentinels)
     commands = {**SENTINEL_COMMANDS, **(FAILOVER_ABORT if wants_abort else {})}
     refused = pool.gather(
@@ -162,7 +163,8 @@ def _client_rows(pool: ConnectionPool, address: Address) -> tuple[ClientRow, ...
     return parse_client_list(pool.node(address).query("CLIENT", "LIST"))
 
 
-def _refusals(pool: ConnectionPool, nodes: Iterable[Address]) -> dict[Address, Refusals]:
+def count_refusals(pool: ConnectionPool, nodes: Iterable[Address]) -> dict[Address, Refusals]:
+    """Return the current counts of rejected commands of each node that answers."""
     answers = pool.gather(nodes, lambda address: parse_refusals(parse_info(pool.node(address).query("INFO"))))
     return {address: it for address, it in answers.items() if isinstance(it, Refusals)}
 

@@ -59,6 +59,8 @@ class Library:
             server shows the setting.
         remembers_role: Whether it stays connected to every node, and takes a promoted one for a replica until that
             connection is closed.
+        asks_slowly: Whether it can take over a second to find the new master through Sentinel, although it reconnects
+            to a single address at once.
     """
 
     sees: str
@@ -67,6 +69,7 @@ class Library:
     reconnects_if_refused: bool = False
     stays_if: str = ""
     remembers_role: bool = False
+    asks_slowly: bool = False
 
 
 PROXY_DELAY = "if clients connect through a proxy, errors go on until the proxy finds the new master"
@@ -87,7 +90,7 @@ LIBRARIES = {
     "valkey-py": Library(_ONE_ERROR_PER_CONNECTION_MESSAGE, may_wait=True, reconnects_if_refused=True),
     "jedis": Library(_FEW_ERRORS_PER_CONNECTION_MESSAGE, may_wait=True),
     "go-redis": Library(_LIBRARY_RETRIES_MESSAGE),
-    "node-redis": Library(_LIBRARY_RETRIES_MESSAGE),
+    "node-redis": Library(_LIBRARY_RETRIES_MESSAGE, asks_slowly=True),
     "redisson": Library("usually no error for single commands: the library retries after 1 to 2 s"),
     "rueidis": Library("errors until the Sentinels report the new master"),
     "se.redis": Library(
@@ -98,6 +101,9 @@ LIBRARIES = {
     "vertx-redis-client": Library("errors for up to a second, because the library caches the master's address"),
 }
 """The known client libraries, by their ``lib-name`` in ``CLIENT LIST``, in lower case."""
+_GLIDE = Library(
+    "the library does not ask Sentinel: with the nodes' own addresses, writes fail until a new client is created"
+)
 
 
 def library_name(row: ClientRow) -> str:
@@ -106,7 +112,12 @@ def library_name(row: ClientRow) -> str:
 
 
 def library_of(row: ClientRow) -> Library:
-    return LIBRARIES.get(library_name(row).lower(), UNKNOWN)
+    """Return how a connection's library behaves. It may be one that ``client_libraries`` has no name for."""
+    name = library_name(row).lower()
+    if name.startswith("glide"):  # GlidePy, GlideJava and so on have one core.
+        return _GLIDE
+    # valkey-go is a fork of rueidis.
+    return LIBRARIES.get("rueidis" if name == "valkey" else name, UNKNOWN)
 
 
 @dataclass(frozen=True)

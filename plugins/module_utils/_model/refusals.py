@@ -17,6 +17,9 @@ from dataclasses import dataclass, field
 from .libraries import ACTIVE_S
 from .replies import ClientRow
 
+REFUSED_CLIENTS = "refused_clients"
+"""The name of the check that reports such clients."""
+
 _WRITES = re.compile(
     r"set(nx|ex|bit|range)?|[mp]set(nx|ex)?|get(set|del|ex)|append|(incr|decr)(by|byfloat)?"
     r"|del|unlink|rename(nx)?|copy|p?expire(at)?|persist"

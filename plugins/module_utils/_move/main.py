@@ -46,8 +46,8 @@ def fail_over(run: Run, check_mode: bool = False) -> dict[str, Any]:
 
 
 def _first_plan(run: Run, check_mode: bool) -> Plan:
-    """Plan the switchover, and note why Sentinel promotes. Later plans of a run may set ``promotion`` themselves."""
+    """Plan the switchover, and note why its pause is long. Later plans of a run may set ``promotion`` themselves."""
     plan = prepare(run, listen=not check_mode)
-    for note in plan.promotion_notes:
+    for note in plan.pause_notes:
         run.note(note)
     return plan

@@ -3,7 +3,7 @@
 
 """Disconnects "stranded" clients, which reconnect to a demoted master and keep writing or publishing there.
 
-A proxy or a virtual address leads to the old master until its health check has noticed the move. A client that
+A proxy, a virtual address or a DNS name leads to the old master until it has followed the move. A client that
 reconnects meanwhile is stranded if it connects anew only when its connection closes. This module is private to the
 collection redis_ha.sentinel.
 """
@@ -32,6 +32,7 @@ from .._model.refusals import (
 from .._model.replies import ClientRow
 from .._model.wording import joined
 from .._plan.clients import group_key
+from .arrivals import Arrivals
 from .publishers import ANSWER_S, Publishers, read_refusals
 
 LONGEST_S = 15.0
@@ -94,6 +95,7 @@ class Stranded:
         accepted: Commands that belong on the master although a replica accepts them, such as ``PUBLISH``. No counter
             tells them from replicated ones, so each poll lists the connections if any are given.
         publishers: Finds the publishers that this list does not show.
+        arrivals: The old master's writers. The watch lasts ``COMES_BACK_S`` at least, or until they are on the new one.
 
     Attributes:
         closed: How many connections it has closed.
@@ -108,6 +110,7 @@ class Stranded:
         longest_s: float,
         accepted: Collection[str] = (),
         publishers: Publishers | None = None,
+        arrivals: Arrivals | None = None,
     ) -> None:
         self.address = address
         self._clock = clock
@@ -119,20 +122,32 @@ class Stranded:
         self.closed = self._unexplained = 0
         self._last: Sequence[ClientRow] = ()
         self._last_of_group: dict[tuple[str, str, str], tuple[float, ClientRow]] = {}
-        self._accepted, self._publishers = accepted, publishers
+        self._accepted, self._publishers, self._arrivals = accepted, publishers, arrivals
         self._accepted_at_s: dict[str, float] = {}
         self._is_refusing = self._is_master = self._is_over = self._awaits_publishers = False
 
     @property
+    def expects_return(self) -> bool:
+        """Return whether there is a sign that a client will reconnect to the demoted master."""
+        return not self._is_over and (self._polled_at_s < self._quiet_at_s or self._awaits_publishers)
+
+    @property
     def is_pending(self) -> bool:
         """Return whether polling should continue, because a client may still reconnect to the demoted master."""
-        return not self._is_over and (self._polled_at_s < self._quiet_at_s or self._awaits_publishers)
+        is_early = not self._is_over and self._polled_at_s < self._began_s + COMES_BACK_S
+        return self.expects_return or (is_early and self._arrivals is not None and self._arrivals.are_awaited)
 
     @property
     def still_refused(self) -> tuple[ClientRow, ...]:
         """Return the clients that had to be disconnected recently, as one connection per host, user and library."""
         recent = (row for at_s, row in self._last_of_group.values() if self._polled_at_s < at_s + QUIET_S)
         return tuple(recent) if self._is_refusing else ()
+
+    def look_for_arrivals(self, node: Connect, is_last: bool = False) -> None:
+        """Look for the writers on the new master, if that can end the wait or if this ``is_last`` chance to see them."""
+        arrivals = self._arrivals
+        if arrivals is not None and (is_last or (arrivals.is_cheap and self.is_pending and not self.expects_return)):
+            arrivals.look(node(arrivals.master))
 
     def poll_if_due(self, node: Connect) -> None:
         """Disconnect clients that wrote or published since the last poll, if the next poll is due.
@@ -162,14 +177,16 @@ class Stranded:
         """Keep disconnecting clients until the demoted master rejects no more writes, or time runs out.
 
         ``meanwhile`` is called before each sleep. Return a note for the user, or an empty string if no client
-        reconnected.
+        reconnected and no writer is missing.
         """
         for sleeps, _unused in enumerate(polling_loop(self._clock, self._until_next_poll_s, before_sleep=meanwhile)):
             if sleeps:
                 self.poll_if_due(node)
+                self.look_for_arrivals(node)
             if not self.is_pending or stop_requested():
                 break
-        return self._note()
+        self.look_for_arrivals(node, is_last=True)
+        return self._note(node)
 
     def _until_next_poll_s(self, _waited_s: float) -> float:
         return max(0.001, self._poll_at_s - self._clock.now_s())
@@ -221,11 +238,12 @@ class Stranded:
         self._unexplained = 0
         return active_clients(rows)
 
-    def _note(self) -> str:
+    def _note(self, node: Connect) -> str:
         if self._is_master:
             return f"{self.address} was a master again while its clients were being disconnected"
+        advice = self._arrivals.advice(node(self.address)) if self._arrivals is not None else ""
         if not self.closed:
-            return ""
+            return advice
         took_s = self._refused_at_s - self._began_s
         if self._is_refusing:
             return self._note_of_those_who_stay(took_s)
@@ -246,7 +264,7 @@ class Stranded:
             f"clients came back to {self.address} and {effect} for {took_s:.1f} s ({clients_in_words(self._last)});"
             f" their connections were closed again.{missed} Possible causes: a proxy or virtual address that had not"
             " switched yet, or a library that reconnects without asking Sentinel (docs/reference/clients.md)"
-        )
+        ) + (advice and f". {advice}")
 
     def _note_of_those_who_stay(self, took_s: float) -> str:
         advice = "closing their connections did not help; point these clients to the new master"

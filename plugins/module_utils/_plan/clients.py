@@ -14,12 +14,13 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from .._model.abridged import abridged
+from .._model.identity import own_nodes
 from .._model.libraries import ACTIVE_S, PROXY_DELAY, Closed, Library, library_name, library_of, parse_library_rules
 from .._model.notes import warning
 from .._model.refusals import may_write
 from .._model.release import Release
 from .._model.replies import ClientRow
-from .._model.snapshot import NodeView
+from .._model.snapshot import NodeView, Snapshot
 
 MAX_GROUPS = 50
 """The maximum number of rows in the table of clients. One more row sums up the rest."""
@@ -30,7 +31,7 @@ _UNKNOWN_LIBRARY_BEHAVIOR = Library(
 )
 _CLIENT_RESENDS_MESSAGE = "usually no error outside transactions: the library resends writes after its reconnect delay"
 _WRITES_REFUSED_MESSAGE = "every write can fail until the switchover is over, with NOREPLICAS or READONLY"
-_HANDSHAKE_COMMANDS = frozenset({"NULL", "auth", "ping", "info", "role", "replconf", "psync", "quit"})
+HANDSHAKE_COMMANDS = frozenset({"NULL", "auth", "ping", "info", "role", "replconf", "psync", "quit"})
 """Values of ``cmd`` in ``CLIENT LIST`` that do not prove an application's traffic.
 
 Health checks send them too, as do Sentinels and replicas while connecting.
@@ -143,7 +144,7 @@ def with_arrivals(
         refused: The connections whose writes the old master still refuses.
     """
     reached: dict[tuple[str, str, str], bool | None] = {
-        **{group_key(row): True for row in arrived if row.is_application and row.command not in _HANDSHAKE_COMMANDS},
+        **{group_key(row): True for row in arrived if row.is_application and row.command not in HANDSHAKE_COMMANDS},
         **{group_key(row): None for row in stayed if may_write(row)},
         **{group_key(row): False for row in refused},
     }
@@ -204,6 +205,19 @@ def duplicate_write_warnings(rows: Sequence[ClientRow]) -> Iterator[str]:
             " pipelines on a slow link. Make those writes idempotent, or pause them during the switchover"
             " (docs/reference/clients.md)"
         )
+
+
+def backup_warnings(snapshot: Snapshot) -> Iterator[str]:
+    """Warn of clients that are fetching a snapshot. Every node drops its replicas in a switchover, and so these too."""
+    for node in own_nodes(snapshot):
+        attached = node.replication.attached if node.replication else ()
+        # Unlike a replica, such a client announces no port. Once it is online, it has the snapshot.
+        if hosts := {it.address.host for it in attached if not it.address.port and it.state != "online"}:
+            yield warning(
+                f"a client on {_truncated_host_list(hosts)} is copying the data of {node.address}, as redis-cli --rdb"
+                " does, and a switchover aborts such a copy.",
+                "Let the backup finish first, or repeat it afterwards.",
+            )
 
 
 def _redisson_consumer_hosts(rows: Sequence[ClientRow]) -> set[str]:

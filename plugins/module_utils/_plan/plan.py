@@ -25,6 +25,8 @@ SENTINEL_WRITE_PAUSE_MS = 1_400
 
 It polls the promoted replica only once a second, and needs some ticks.
 """
+LONG_PAUSE_MS = 1_000
+"""A plan that expects a longer write pause says why."""
 SENTINEL_RECOVERS_MS = 30_000
 """How long Sentinel takes, beyond down-after, to replace a master that has become a replica.
 
@@ -115,6 +117,7 @@ class Plan:
         self_recovery_ms: When Sentinel promotes a replica by itself if no run continues after the demotion. ``None`` if
             it may never do so.
         write_pause_ms: The expected write pause.
+        pause_cause: What takes most of it, apart from Sentinel's promotion, disks and round trips.
         disk_wait_ms: The part of the write pause that is spent waiting for slow disks.
         network_wait_ms: The part that is spent on round trips between this host and the servers.
         release: When and how the old master's clients are disconnected.
@@ -147,6 +150,7 @@ class Plan:
     down_after_ms: int = 0
     self_recovery_ms: int | None = None
     write_pause_ms: int = 0
+    pause_cause: str = ""
     disk_wait_ms: int = 0
     network_wait_ms: int = 0
     release: Release = field(default_factory=Release)
@@ -192,10 +196,13 @@ class Plan:
         )
 
     @property
-    def promotion_notes(self) -> list[str]:
-        """Return a note on why a fenced switchover leaves the promotion to Sentinel, if it does."""
-        is_slower = self.strategy == Strategy.FENCED and self.promotion == PromotedBy.SENTINEL
-        return [f"Sentinel promotes, which lengthens the write pause: {self.promotion_reason}"] if is_slower else []
+    def pause_notes(self) -> list[str]:
+        """Return a note on why the write pause is long, if it is. Slow disks and distance are among ``notes``."""
+        if self.strategy == Strategy.FENCED and self.promotion == PromotedBy.SENTINEL:
+            return [f"Sentinel promotes, which lengthens the write pause: {self.promotion_reason}"]
+        is_explained = self.disk_wait_ms or self.write_pause_ms < 2 * self.network_wait_ms
+        is_long = self.write_pause_ms > LONG_PAUSE_MS and not is_explained
+        return [f"the write pause can take over a second: {self.pause_cause}"] if is_long else []
 
     def as_result(self) -> dict[str, Any]:
         """Return the plan as a dictionary, for the ``plan`` key of the module's result."""
@@ -211,7 +218,7 @@ class Plan:
             "promotion_reason": self.promotion_reason or None,
             "steering": {str(it.address): {"from": it.priority, "to": it.raised} for it in self.priority_overrides},
             "repairs": [str(repair) for repair in self.repairs],
-            "notes": list(self.notes),
+            "notes": [*self.notes, *(self.pause_notes if self.action == Action.MOVE else ())],
             "steps": steps(self),
         }
         if self.action == Action.MOVE:

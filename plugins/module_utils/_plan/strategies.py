@@ -44,6 +44,7 @@ from .._state.node_state import DEAD_AFTER_MS, silence_ms
 from .._state.saving import how_to_save
 from .candidate import Move
 from .clients import (
+    backup_warnings,
     client_groups,
     duplicate_write_warnings,
     framework_notes,
@@ -61,7 +62,7 @@ from .priorities import (
     unfenced_overrides,
     unsteerable_rivals,
 )
-from .write_pause import COORDINATED_WRITE_PAUSE_MS, PLAIN_WRITE_PAUSE_MS, clients_pause_ms, promotion_pause_ms
+from .write_pause import COORDINATED_WRITE_PAUSE_MS, PLAIN_WRITE_PAUSE_MS, clients_pause_ms, promotion_pause
 
 NO_ACCESS_CODES = (
     "node_unreachable",
@@ -107,7 +108,9 @@ def _with_clients(move: Move, plan: Plan) -> Plan:
     master = move.snapshot.node(move.old_master)
     rows = with_libraries(rows_of(master), move.request.client_libraries)
     unmatched = unmatched_entry_warnings(master, move.request.client_libraries)
-    plan = replace(plan, notes=(*plan.notes, *unmatched, *duplicate_write_warnings(rows)))
+    plan = replace(
+        plan, notes=(*plan.notes, *unmatched, *duplicate_write_warnings(rows), *backup_warnings(move.snapshot))
+    )
     if plan.strategy != Strategy.FENCED:
         return replace(plan, clients=client_groups(rows, None))
     pause_ms = min(plan.lease_ms, plan.fence_budget_ms) if plan.fence == FenceKind.PAUSE else 0
@@ -122,6 +125,7 @@ def _with_clients(move: Move, plan: Plan) -> Plan:
         release=release,
         clients=client_groups(rows, release, plan.fence == FenceKind.MIN_REPLICAS, may_have_proxy(master)),
         write_pause_ms=plan.write_pause_ms + clients_pause_ms(rows, release),
+        pause_cause=plan.pause_cause or f"the master has {len(rows)} connections to pause or close",
         notes=(*plan.notes, *release_warnings(release), *unclosed, *framework_notes(master, rows)),
     )
 
@@ -291,6 +295,7 @@ def _fenced(move: Move, _blockers: list[Check]) -> Plan:
         for it in move.electable
         if not it.in_sync
     )
+    pause_ms, pause_cause = promotion_pause(snapshot, target.address, promoter.by)
     plan = Plan(
         Action.MOVE,
         move.old_master,
@@ -310,7 +315,8 @@ def _fenced(move: Move, _blockers: list[Check]) -> Plan:
         fence_budget_ms=fence_budget_ms(move.request.catch_up_timeout_s, snapshot.down_after_ms),
         down_after_ms=snapshot.down_after_ms,
         self_recovery_ms=self_recovery_within_ms(node, snapshot.down_after_ms),
-        write_pause_ms=promotion_pause_ms(snapshot, target.address, promoter.by),
+        write_pause_ms=pause_ms,
+        pause_cause=pause_cause,
         notes=(*_fence_notes(node), *not_waited),
     )
     return steered_away_from(plan, move.more_harmful)
@@ -374,7 +380,8 @@ def _coordinated(move: Move, blockers: list[Check]) -> Plan:
         )
     plan = _by_sentinel(move, Strategy.COORDINATED, capable, blockers)
     notes = (*plan.notes, *_rejected_login_warnings(blockers))
-    return replace(plan, write_pause_ms=COORDINATED_WRITE_PAUSE_MS, notes=notes)
+    cause = "with strategy coordinated, Sentinel leads the handover, and takes each step on its own timers"
+    return replace(plan, write_pause_ms=COORDINATED_WRITE_PAUSE_MS, pause_cause=cause, notes=notes)
 
 
 def _rejected_login_warnings(blockers: list[Check]) -> list[str]:
@@ -398,7 +405,8 @@ def _plain(move: Move, blockers: list[Check]) -> Plan:
         else "any write that the old master has not replicated by the promotion, or acknowledges after it, is lost"
     )
     plan = _by_sentinel(move, Strategy.PLAIN, list(move.leaders), blockers)
-    return replace(plan, write_pause_ms=PLAIN_WRITE_PAUSE_MS, notes=(*plan.notes, loss))
+    cause = "with strategy plain, Sentinel leads the failover, and demotes a live old master only after ten seconds"
+    return replace(plan, write_pause_ms=PLAIN_WRITE_PAUSE_MS, pause_cause=cause, notes=(*plan.notes, loss))
 
 
 def _require_acceptance(move: Move) -> None:

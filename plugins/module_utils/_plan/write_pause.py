@@ -103,17 +103,22 @@ def with_distance(plan: Plan, trips: RoundTrips, is_too_far_to_promote: bool = F
     return replace(plan, write_pause_ms=pause_ms, network_wait_ms=wait_ms, notes=notes)
 
 
-def promotion_pause_ms(snapshot: Snapshot, candidate: Address, promotion: PromotedBy) -> int:
+def promotion_pause(snapshot: Snapshot, candidate: Address, promotion: PromotedBy) -> tuple[int, str]:
     """Estimate how long writes stay stopped while the replica ``candidate`` is promoted.
 
     ``promotion`` says whether the module or Sentinel promotes. The time to disconnect clients is not included.
+    Return the milliseconds, and the cause if the replica itself makes them many.
     """
     if promotion == PromotedBy.SENTINEL:
-        return SENTINEL_WRITE_PAUSE_MS
+        return SENTINEL_WRITE_PAUSE_MS, ""
     node = snapshot.node(candidate)
     demands = node is not None and (node.number("min-replicas-to-write") or 0) > 0
     old = node is not None and node.compatible_version < (6, 2, 0)
-    return NO_GOOD_REPLICA_YET_MS if demands and old else MODULE_WRITE_PAUSE_MS
+    if demands and old:
+        return NO_GOOD_REPLICA_YET_MS, (
+            f"{candidate} has min-replicas-to-write, and before Redis 6.2 a replica may need a second to connect to it"
+        )
+    return MODULE_WRITE_PAUSE_MS, ""
 
 
 def clients_pause_ms(rows: Sequence[ClientRow], release: Release) -> int:

@@ -12,16 +12,20 @@ from __future__ import annotations
 
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
+from dataclasses import replace
 
-from .._checks.context import BEFORE, Thresholds
+from .._checks.context import BEFORE, CheckContext, Thresholds
+from .._checks.diagnosis import diagnose
+from .._checks.refused_clients import refused_write_warnings, replicas_that_have_refused
 from .._client.clock import Clock
 from .._client.polling import polling_loop
 from .._client.pool import ConnectionPool
 from .._client.snapshots import take_snapshot, take_snapshots, watched_masters, with_hellos, with_settings
 from .._health.main import examine, planned
-from .._health.probes import probed_context
+from .._health.probes import count_refusals, probed_context
 from .._info.output import require_master
 from .._model.deliberate import MAY_BE_DELIBERATE
+from .._model.finding import Check
 from .._model.request import Request
 from .._model.snapshot import Snapshot
 from .._plan.reconnection import RECONNECT_POLL_S, RECONNECT_WAIT_S, awaits_reconnection
@@ -33,6 +37,8 @@ MASTERS_IN_PARALLEL = 24
 
 Each check waits a quarter of a second to measure the write rate, and holds up to two connections per node.
 """
+REFUSALS_COUNTED_S = 1.5
+"""How long a replica that has ever refused a write is watched. That finds a client which writes once a second."""
 
 
 def examine_one(pool: ConnectionPool, master_name: str, thresholds: Thresholds) -> Examined:
@@ -43,7 +49,7 @@ def examine_one(pool: ConnectionPool, master_name: str, thresholds: Thresholds) 
     """
     snapshot = take_snapshot(pool, master_name, PROBED_COMMANDS)
     require_master(snapshot)
-    return _examine_snapshot(pool, snapshot, thresholds)
+    return _examine_snapshot(pool, snapshot, thresholds, Clock().now_s() + REFUSALS_COUNTED_S)
 
 
 def examine_all(pool: ConnectionPool, thresholds: Thresholds) -> dict[str, Examined]:
@@ -57,11 +63,13 @@ def examine_all(pool: ConnectionPool, thresholds: Thresholds) -> dict[str, Exami
         name = snapshot.master_name
         with closing(pool.another()) as own:
             whole = with_hellos(own, with_settings(own, {name: snapshot}, PROBED_COMMANDS, keep_open=True)[name])
-            return _examine_snapshot(own, whole, thresholds)
+            return _examine_snapshot(own, whole, thresholds, counted_until_s)
 
     snapshots = take_snapshots(pool, watched_masters(pool), settings=False, probe=True)
     for snapshot in snapshots.values():
         require_master(snapshot)
+    # All masters share one wait. In an outage there is none, because ``recover`` begins with the status.
+    counted_until_s = Clock().now_s() + (0 if any(map(diagnose, snapshots.values())) else REFUSALS_COUNTED_S)
     with ThreadPoolExecutor(MASTERS_IN_PARALLEL) as executor:
         return dict(zip(snapshots, executor.map(examine_next, snapshots.values())))
 
@@ -81,8 +89,27 @@ def _wait_for_reconnection(pool: ConnectionPool, snapshot: Snapshot) -> Snapshot
     return snapshot
 
 
-def _examine_snapshot(pool: ConnectionPool, snapshot: Snapshot, thresholds: Thresholds) -> Examined:
-    snapshot = _wait_for_reconnection(pool, snapshot)
-    context = probed_context(pool, snapshot, Clock(), BEFORE, thresholds)
+def _refused_writes(pool: ConnectionPool, context: CheckContext, counted_until_s: float) -> list[Check]:
+    """Return a warning for each replica that refuses writes now. Only a counter that is not 0 causes a wait."""
+    if diagnose(context.snapshot):
+        return []  # The clients may have no master to go to.
+    if replicas := replicas_that_have_refused(context):
+        clock = Clock()
+        clock.sleep(max(0.0, counted_until_s - clock.now_s()))
+        context = replace(context, probes=replace(context.probes, refusals=count_refusals(pool, replicas)))
+    return refused_write_warnings(context)
+
+
+def _examine_snapshot(
+    pool: ConnectionPool, first: Snapshot, thresholds: Thresholds, counted_until_s: float
+) -> Examined:
+    clock = Clock()
+    began_s = clock.now_s()
+    snapshot = _wait_for_reconnection(pool, first)
+    if snapshot is not first:
+        # The count begins with the snapshot.
+        counted_until_s += clock.now_s() - began_s
+    context = probed_context(pool, snapshot, clock, BEFORE, thresholds)
     checks = [check for check in examine(context, BEFORE) if check.name not in MAY_BE_DELIBERATE]
+    checks += _refused_writes(pool, context, counted_until_s)
     return Examined(context, with_restart(snapshot, with_outage(snapshot, checks)), planned(context))

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Any
 
+from ...module_utils._model.refusals import REFUSED_CLIENTS
 from .._common.results import Result
 from .._common.text import address
 from .._records.move import failure_texts, read_move
@@ -60,9 +61,10 @@ def flow(seen: Result) -> dict[str, Any]:
 def _unhealthy_masters(masters: Result) -> list[str]:
     """Return the names of the masters whose status is not ``ok``.
 
-    Warnings count too, because replicas that an interrupted recovery has detached cause only a warning.
+    Warnings count too, because replicas that an interrupted recovery has detached cause only a warning. Clients
+    that write to a replica do not count, because they are no fault of the servers.
     """
-    return [name for name, master in masters.items() if master["status"] != "ok"]
+    return [name for name, master in masters.items() if any(it["name"] != REFUSED_CLIENTS for it in master["findings"])]
 
 
 def _planned(rows: Iterable[Result]) -> list[Result]:

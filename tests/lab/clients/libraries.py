@@ -72,6 +72,7 @@ AT_THEIR_DEFAULTS = (
     Library("redisson", "java", "redisson", "redisson", (*OF_A_CLIENT, "lock"), pooled=True),
     Library("go-redis", "go", "go-redis", "github.com/redis/go-redis/v9", pooled=True),
     Library("rueidis", "go", "rueidis", "github.com/redis/rueidis", pooled=True),
+    Library("valkey-go", "go", "valkey-go", "github.com/valkey-io/valkey-go", ("single", "transaction"), pooled=True),
     Library("vertx", "java", "vertx", "vertx-redis-client", ("single",), pooled=True),
     Library("redis-rb", "ruby", "redis", "ruby-redis"),
     Library("redis-rb-4", "ruby-older", "redis", "ruby-redis"),

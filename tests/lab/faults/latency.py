@@ -121,6 +121,10 @@ class LatencyProxy:
         """Accept connections to a server again."""
         self._call(lambda: self._listen(server))
 
+    def redirect(self, server: str, other: str) -> None:
+        """Lead new connections for a server to another one, as a DNS name does that has changed. Open ones stay."""
+        self._call(lambda: self._listeners.update({it: other for it, its in self._listeners.items() if its == server}))
+
     def close_links(self) -> None:
         """Close every connection, and drop what is on its way."""
         self._call(self._close_links)

@@ -27,6 +27,7 @@ from ..._model.replies import ClientRow, parse_client_list
 from ..._plan.clients import with_arrivals
 from ..._plan.plan import Plan
 from ..._state.commands import CLOSING_COMMANDS, may
+from ..arrivals import Arrivals
 from ..context import Run, Wait
 from ..publishers import ANSWER_S, Publishers, may_hide_publishers, read_refusals
 from ..queries.nodes import FAST_ANSWER_S
@@ -171,7 +172,11 @@ def _watch_for_reconnects(run: Run, client: Client, rows: Sequence[ClientRow], w
     if publishers or any(row.idle_s <= ACTIVE_S for row in sending):
         wait_s = QUIET_S
     watched = accepted if sending or publishers else ()
-    run.stranded = Stranded(client.address, run.clock, refusals, wait_s, run.request.timeout_s, watched, publishers)
+    master = run.record.new_master
+    arrivals = Arrivals(master, run.clients, run.request.client_libraries) if master else None
+    run.stranded = Stranded(
+        client.address, run.clock, refusals, wait_s, run.request.timeout_s, watched, publishers, arrivals
+    )
 
 
 def _publishers(run: Run, old_master: Address, rows: Sequence[ClientRow], counters: Refusals) -> Publishers | None:
@@ -208,9 +213,10 @@ def wait_until_clients_left(run: Run) -> bool:
     stranded = run.stranded
     if stranded is None:
         return False
+    stranded.look_for_arrivals(run.pool.node)
     is_pending = stranded.is_pending
     if is_pending and run.shared.take_over is not None:
-        run.stranded = run.refused_clients = None
+        run.stranded, run.refused_clients = None, None if stranded.expects_return else ()
         run.shared.take_over(stranded)
         return False
     report = Wait(run, f"watching for clients that come back to the old master {stranded.address}").report

@@ -1,10 +1,11 @@
 // SPDX-FileCopyrightText: The redis_ha.sentinel authors
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-// The application for go-redis and rueidis. lab.clients describes its arguments and its output.
+// The application for go-redis, rueidis and valkey-go. lab.clients describes its arguments and its output.
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 	"github.com/redis/rueidis"
+	"github.com/valkey-io/valkey-go"
 )
 
 const (
@@ -87,9 +89,33 @@ func (c rueidisClient) pop(key string) (string, error) {
 	return reply[1], nil
 }
 
+type valkeyClient struct{ valkey.Client }
+
+func (c valkeyClient) push(call, key string, elements []string) (err error) {
+	commands := valkey.Commands{c.B().Rpush().Key(key).Element(elements...).Build()}
+	if call == "transaction" {
+		commands = valkey.Commands{c.B().Multi().Build(), commands[0], c.B().Exec().Build()}
+	}
+	for _, reply := range c.DoMulti(context.Background(), commands...) {
+		err = cmp.Or(err, reply.Error())
+	}
+	return err
+}
+
+func (valkeyClient) pop(string) (string, error) {
+	return "", errors.ErrUnsupported
+}
+
 func connect(library string, sentinels []string, name string) client {
 	if library == "go-redis" {
 		return goRedis{redis.NewFailoverClient(&redis.FailoverOptions{MasterName: name, SentinelAddrs: sentinels})}
+	}
+	if library == "valkey-go" {
+		connected, err := valkey.NewClient(valkey.ClientOption{InitAddress: sentinels, Sentinel: valkey.SentinelOption{MasterSet: name}})
+		if err != nil {
+			panic(err)
+		}
+		return valkeyClient{connected}
 	}
 	options := rueidis.ClientOption{InitAddress: sentinels, Sentinel: rueidis.SentinelOption{MasterSet: name}}
 	connected, err := rueidis.NewClient(options)

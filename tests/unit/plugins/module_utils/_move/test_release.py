@@ -28,6 +28,16 @@ def world_with(*clients: str, modern: bool = True) -> World:
     return world
 
 
+def with_arrival(world: World, *clients: str) -> World:
+    """These clients connect to R when the last connections of the old master are closed."""
+
+    def arrive() -> None:
+        world.nodes[R].applications.update(enumerate(clients, 950))
+
+    world.faults.append(Fault("run", "CLIENT KILL TYPE normal", OM, action=arrive))
+    return world
+
+
 def demotions(world: World) -> list[list[str]]:
     """The commands of each transaction that demotes."""
     sent = ([text(it) for it in commands] for _at_s, server, commands in world.exchanges if server == OM)
@@ -323,9 +333,64 @@ def test_plan_warns_of_possible_spring_stream_listener(library: str, warns: bool
 
 
 def test_lettuce_clients_get_read_from_hint_and_longer_final_wait() -> None:
-    worlds = [world_with(client(library)) for library in ("Lettuce", "ioredis")]
-    assert ["read-from" in switched(world)["clients"][0]["effect"] for world in worlds] == [True, False]
+    worlds = [with_arrival(world_with(client(library)), client(library)) for library in ("Lettuce", "ioredis")]
+    assert ["read-from" in switched(world, target=R)["clients"][0]["effect"] for world in worlds] == [True, False]
     assert last_sent_s(worlds[0], "errorstats") > last_sent_s(worlds[1], "errorstats") + 0.3
+
+
+def idle(row: str, idle_s: int) -> str:
+    return row.replace("idle=0", f"idle={idle_s}")
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "waits", "advises"),
+    [
+        ([client("ioredis")], [], True, True),
+        ([client("ioredis", command="get")], [], True, False),
+        ([idle(client("ioredis"), 3)], [client("ioredis", command="info")], False, False),
+        ([client("ioredis")] * 2, [client("ioredis"), client("ioredis", "P", "subscribe")], True, False),
+        ([idle(WORKER, 90)], [], True, True),
+        ([client()], [client(command="ping")], True, True),
+        ([idle(client(), 3)], [client("redis-py")], False, False),
+        ([client("ioredis"), client("redis-py")], [client("redis-py")] * 2, True, True),
+        ([idle(client(), 3)], [], False, True),
+        ([client("node-redis")], [], True, False),
+        ([idle(client(), 90), client(command="get")], [], False, False),
+    ],
+    ids=[
+        "closed with the demotion",
+        "its last command was a read",
+        "connected, and has not written yet",
+        "one of two has arrived",
+        "a worker",
+        "only a health check",
+        "only the new master shows libraries",
+        "only another library",
+        "a rare writer",
+        "a library that is slow to ask Sentinel",
+        "no writer",
+    ],
+)
+def test_run_waits_half_a_second_for_busy_writers_and_says_how_to_close_those_not_seen(
+    before: list[str], after: list[str], waits: bool, advises: bool
+) -> None:
+    world, without = with_arrival(world_with(*before), *after), world_with()
+    notes = switched(world, target=R)["notes"]
+    switched(without, target=R)
+    assert world.now_s - without.now_s == pytest.approx(0.5 * waits, abs=0.1)
+    assert any(note.endswith(f"send CLIENT KILL TYPE normal to {OM}") for note in notes) == advises
+
+
+def test_slow_library_gets_the_advice_if_it_has_come_back_to_the_old_master() -> None:
+    world = world_with(client("node-redis"))
+    back = {950: client("node-redis", command="client|setinfo")}
+    world.faults.append(Fault("run", "errorstats", OM, action=lambda: world.nodes[OM].applications.update(back)))
+    assert "CLIENT KILL" in switched(world)["notes"][-1]
+
+
+@pytest.mark.parametrize(("library", "effect"), [("GlideJava", "does not ask Sentinel"), ("valkey", "errors until")])
+def test_plan_forecasts_glide_and_valkey_go(library: str, effect: str) -> None:
+    assert effect in run(world_with(client(library)), check_mode=True)["clients"][0]["effect"]
 
 
 def test_a_new_master_that_does_not_list_its_clients_costs_only_a_note() -> None:

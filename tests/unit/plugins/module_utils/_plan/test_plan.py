@@ -12,11 +12,13 @@ from typing import Any
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind, RefusedError
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import NEVER_MS, Role
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.profile import Clients, Profile
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import NEVER_MS, ClientRow, Role
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView, Snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import Plan, PriorityOverride
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.write_pause import RoundTrips, with_distance
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.commands import PROBED_COMMANDS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.markers import OVERRIDE_PRIORITY
 from unit.builders import (
@@ -284,6 +286,38 @@ def test_healthy_deployment_gets_fenced_switchover_plan() -> None:
     assert (it.fence, it.priority_overrides, it.repairs) == ("pause", (), ())
     assert it.as_result()["expected_write_stop_ms"] <= 20
     assert [step for step in it.as_result()["steps"] if "pause writes" in step]
+
+
+def with_blocked_clients(count: int) -> Snapshot:
+    rows = (ClientRow(7, "", "10.7.0.1:5000", "app", "b", "blpop"),) * count
+    return nodes(master_node(profile=Profile(clients=Clients({}, frozenset(), 0, rows=rows))))
+
+
+def old_replicas_that_need_a_replica() -> Snapshot:
+    config = {**replica_node(R).config, "min-replicas-to-write": "1"}
+    old = {"version": (6, 0, 16), "compatible_version": (6, 0, 16), "config": config}
+    return nodes(master_node(**old), replica_node(R, **old), replica_node(S, **old))
+
+
+@pytest.mark.parametrize(
+    ("seen", "options", "round_trip_ms", "cause"),
+    [
+        (snapshot, {}, 0, ""),
+        (snapshot, {"promotion": "sentinel"}, 0, "Sentinel promotes"),
+        (snapshot, {"strategy": "plain", "accept_loss": True}, 0, "only after ten seconds"),
+        (lambda: views(lambda v: replace(v, coordinated=True)), {"strategy": "coordinated"}, 0, "leads the handover"),
+        (old_replicas_that_need_a_replica, {}, 0, "has min-replicas-to-write"),
+        (lambda: with_blocked_clients(20_000), {}, 70, "20000 connections"),
+        (snapshot, {}, 200, "a round trip"),
+    ],
+)
+def test_plan_says_in_one_line_why_it_expects_a_pause_of_over_a_second(
+    seen: Callable[[], Snapshot], options: dict[str, Any], round_trip_ms: int, cause: str
+) -> None:
+    result = with_distance(plan(seen(), **options), RoundTrips(*[round_trip_ms] * 4)).as_result()
+    assert (result["expected_write_stop_ms"] > 1000) == bool(cause)
+    said = [note for note in result["notes"] if "write pause" in note and not note.startswith("warning: ")]
+    assert [cause in note for note in said] == [True] * bool(cause)
 
 
 @pytest.mark.parametrize(

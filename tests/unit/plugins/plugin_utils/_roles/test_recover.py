@@ -11,7 +11,8 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.recover i
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window, verdict_lines
 
 PLANNED = {"outcome": "planned", "new_master": {"host": "b", "port": 1}, "discarded": []}
-STATUS = {"masters": {"cart": {"status": "critical"}, "jobs": {"status": "ok"}, "shop": {"status": "warning"}}}
+FINDINGS = {"cart": ["master_seen", "refused_clients"], "jobs": [], "mail": ["refused_clients"], "shop": ["replica"]}
+STATUS = {"masters": {master: {"findings": [{"name": it} for it in names]} for master, names in FINDINGS.items()}}
 
 
 def of(master_name="", target="", nodes=(), **seen):
@@ -29,7 +30,7 @@ def test_recover_without_master_name_selects_all_unhealthy_masters():
 
 def test_recover_target_requires_master_name_if_there_are_several_masters():
     assert "needs master_name" in of(target="a:1", status=STATUS)["refusal"]
-    alone = of(target="a:1", status={"masters": {"jobs": {"status": "ok"}}})
+    alone = of(target="a:1", status={"masters": {"jobs": {"findings": []}}})
     assert (alone["refusal"], alone["names"]) == ("", ["jobs"])
 
 
@@ -52,7 +53,7 @@ def test_module_crash_or_missing_confirmation_fails_recovery():
 
 
 def healthy(*names):
-    return {"masters": {name: {"status": "ok"} for name in names}}
+    return {"masters": {name: {"findings": []} for name in names}}
 
 
 def test_nodes_option_is_never_ignored_without_note_or_refusal():
