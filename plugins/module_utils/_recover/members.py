@@ -26,7 +26,13 @@ from .._state.node_state import is_loading
 from .history import Histories
 from .settings import is_marked_for_overwrite
 
-UNKNOWN_SENTINELS = "is monitored by Sentinels that neither the option sentinels nor any reachable Sentinel lists"
+
+@dataclass(frozen=True)
+class Stranger:
+    """Why a node is not part of this deployment."""
+
+    why: str
+    has_unknown_sentinels: bool = False
 
 
 @dataclass(frozen=True)
@@ -43,7 +49,7 @@ class Members:
 
     answering: tuple[NodeView, ...]
     silent: tuple[NodeView, ...]
-    strangers: dict[Address, str]
+    strangers: dict[Address, Stranger]
     doubtful: tuple[Address, ...]
 
 
@@ -112,14 +118,14 @@ def members_of(snapshot: Snapshot, named: Collection[Address]) -> Members:
     given = {snapshot.identity(address) for address in named}
     listed = {node.address for node in snapshot.nodes if is_reported(snapshot, node) or snapshot.rows(node.address)}
     known = listed | {node.address for node in snapshot.nodes if snapshot.identity(node.address) in given}
-    strangers: dict[Address, str] = {}
+    strangers: dict[Address, Stranger] = {}
     for group in replication_groups(snapshot, snapshot.nodes):
-        if why := _why_foreign(snapshot, group, listed, known):
-            strangers.update({node.address: why for node in group})
+        if stranger := _why_foreign(snapshot, group, listed, known):
+            strangers.update({node.address: stranger for node in group})
     for node in snapshot.nodes:
         is_detached = follows_itself(snapshot, node) and own_priority(node) == 0 and not is_held(node)
         if is_detached and node.address not in listed:
-            strangers[node.address] = (
+            strangers[node.address] = Stranger(
                 "it seems to have been removed: it is a replica of itself with priority 0, and no reachable Sentinel"
                 " lists it"
             )
@@ -179,32 +185,35 @@ def replication_groups(
 
 def _why_foreign(
     snapshot: Snapshot, group: list[NodeView], listed: Collection[Address], known: Collection[Address]
-) -> str:
-    if why := next(filter(None, (_why_monitored_elsewhere(snapshot, node) for node in group)), ""):
-        return why
+) -> Stranger | None:
+    if stranger := next(filter(None, (_why_monitored_elsewhere(snapshot, node) for node in group)), None):
+        return stranger
     watched = [node.address for node in group if node.watchers and node.info.get("replica_announced") != "0"]
     if watched and not any(node.address in listed for node in group):
-        return f"Sentinels monitor {watched[0]}, but apparently under another name"
+        return Stranger(f"Sentinels monitor {watched[0]}, but apparently under another name")
     if len(group) == 1 or any(is_reported(snapshot, node) for node in group):
-        return ""
+        return None
     heads = [node.address for node in group if not node.reachable or replication_of(node).is_master]
     if heads and not any(address in known for address in heads):
-        return f"the master {heads[0]} is neither listed by a reachable Sentinel nor given in the option nodes"
-    return ""
+        return Stranger(
+            f"the master {heads[0]} is neither listed by a reachable Sentinel nor given in the option nodes"
+        )
+    return None
 
 
-def _why_monitored_elsewhere(snapshot: Snapshot, node: NodeView) -> str:
+def _why_monitored_elsewhere(snapshot: Snapshot, node: NodeView) -> Stranger | None:
     for view in snapshot.reachable_sentinels:
         for entry in view.masters:
             is_there = snapshot.same(entry.address, node.address) or snapshot.same(
                 entry.address, master_address_of(node)
             )
             if entry.name != snapshot.master_name and is_there:
-                return f"{entry.address} is monitored under the name {entry.name}"
+                return Stranger(f"{entry.address} is monitored under the name {entry.name}")
     run_ids = {view.run_id for view in snapshot.reachable_sentinels}
     run_ids |= {peer.run_id for view in snapshot.sentinels for peer in view.peers}
     unknown = (node.watchers or {}).keys() - {run_id[:ID_DIGITS] for run_id in run_ids}
     # A Sentinel of Redis 6.0 does not tell its run id, and may have no peer that does.
     if len(unknown) > sum(not view.run_id and not snapshot.listed(view) for view in snapshot.reachable_sentinels):
-        return f"{node.address} {UNKNOWN_SENTINELS}"
-    return ""
+        sentinels = "Sentinels that neither the option sentinels nor any reachable Sentinel lists"
+        return Stranger(f"{node.address} is monitored by {sentinels}", has_unknown_sentinels=True)
+    return None

@@ -28,15 +28,7 @@ from .._state.node_history import has_had_no_link, replication_of, was_promoted
 from .._state.node_state import heard_by, is_loading, node_state
 from .._state.outage import Outage
 from .choice import Choice, RecoverRequest
-from .members import (
-    UNKNOWN_SENTINELS,
-    Members,
-    is_agreed_master,
-    is_downstream_of,
-    is_linked,
-    is_reported,
-    master_address_of,
-)
+from .members import Members, is_agreed_master, is_downstream_of, is_linked, is_reported, master_address_of
 from .settings import has_leftovers
 
 COMMANDS = (
@@ -155,11 +147,11 @@ def require_own_nodes(snapshot: Snapshot, members: Members) -> None:
     if not snapshot.monitoring_sentinels and not members.answering:
         raise no_sentinel(snapshot)
     if members.strangers and not members.answering:
-        reasons = "; ".join(f"{address} is left alone, because {why}" for address, why in members.strangers.items())
+        reasons = "; ".join(f"{address} is left alone, because {it.why}" for address, it in members.strangers.items())
         raise failure("no_node", f"no node of {snapshot.master_name} answers: {reasons}")
     for node in snapshot.nodes:
         if node.address in members.strangers and node.reachable and is_reported(snapshot, node):
-            text = f"the Sentinels report {node.address}, but {members.strangers[node.address]}"
+            text = f"the Sentinels report {node.address}, but {members.strangers[node.address].why}"
             raise failure("other_names", text)
 
 
@@ -171,7 +163,9 @@ def require_no_rival(members: Members, snapshot: Snapshot) -> None:
     rivals = [
         node.address
         for node in snapshot.nodes
-        if node.is_master and members.strangers.get(node.address, "").endswith(UNKNOWN_SENTINELS)
+        if node.is_master
+        and node.address in members.strangers
+        and members.strangers[node.address].has_unknown_sentinels
     ]
     if rivals and len(members.answering) == 1 and not members.silent:
         who = with_verb(rivals, "is a master", "are masters")

@@ -108,8 +108,8 @@ class Triage:
         self._track_loading()
         for note in notes_on_info_cache(snapshot):
             self.job.note(note)
-        for address, why in self.members.strangers.items():
-            self.job.note(f"{address} is left alone, because {why}")
+        for address, stranger in self.members.strangers.items():
+            self.job.note(f"{address} is left alone, because {stranger.why}")
 
     def _track_loading(self) -> None:
         """Remember each start of the master since a master was last seen with its data loaded."""
