@@ -186,12 +186,21 @@ def was_last_seen_loading(snapshot: Snapshot, master: Address) -> bool:
     return any(info.is_loading for info in snapshot.cached_infos(master)[:1])
 
 
-def heard_by(snapshot: Snapshot, address: Address) -> str:
-    """Name a server that still reaches this node, such as "Sentinel HOST:PORT". Return an empty string if none does."""
+@dataclass(frozen=True)
+class Witness:
+    """A server that still reaches a node: a Sentinel, the node that it replicates from, or one of its replicas."""
+
+    name: str
+    is_sentinel: bool = False
+    is_upstream: bool = False
+
+
+def heard_by(snapshot: Snapshot, address: Address) -> Witness | None:
+    """Return a server that still reaches this node, or ``None`` if none does."""
     for sentinel, age_ms, flags in _pings(snapshot, address):
         if age_ms < DEAD_AFTER_MS and not flags & {"s_down", "o_down", "disconnected"}:
-            return f"Sentinel {sentinel}"
-    return _heard_by_nodes(snapshot).get(snapshot.identity(address), "")
+            return Witness(f"Sentinel {sentinel}", is_sentinel=True)
+    return _heard_by_nodes(snapshot).get(snapshot.identity(address))
 
 
 def is_heard_since(snapshot: Snapshot, sentinel: Address, silent_ms: int) -> bool:
@@ -217,8 +226,8 @@ def is_stopped(snapshot: Snapshot, node: NodeView) -> bool:
 
 
 @once_per_snapshot
-def _heard_by_nodes(snapshot: Snapshot) -> dict[Address, str]:
-    """Map each node with a live replication link to a description of the node at the other end."""
+def _heard_by_nodes(snapshot: Snapshot) -> dict[Address, Witness]:
+    """Map each node with a live replication link to the node at the other end."""
     found = {}
     for node in snapshot.nodes:
         link = node.replication
@@ -226,9 +235,9 @@ def _heard_by_nodes(snapshot: Snapshot) -> dict[Address, str]:
             continue
         for line in link.attached:
             if line.state == "online" and 1000 * line.lag_s < DEAD_AFTER_MS:
-                found[snapshot.identity(line.address)] = f"node {node.address}"
+                found[snapshot.identity(line.address)] = Witness(f"node {node.address}", is_upstream=True)
         if link.master is not None and _hears_its_master(node, silence_ms(snapshot, link.master)):
-            found[snapshot.identity(link.master)] = f"replica {node.address}"
+            found[snapshot.identity(link.master)] = Witness(f"replica {node.address}")
     return found
 
 
@@ -260,19 +269,20 @@ def _attached(snapshot: Snapshot, master: NodeView | None, address: Address) -> 
     return next((it for it in lines if it.state == "online" and snapshot.same(it.address, address)), None)
 
 
-def _describe_last_contact(snapshot: Snapshot, node: NodeView, witness: str) -> str:
-    """Describe the last contact between ``witness``, a server named by ``heard_by``, and a node that we cannot reach.
+def _describe_last_contact(snapshot: Snapshot, node: NodeView, witness: Witness) -> str:
+    """Describe the last contact between ``witness`` and a node that we cannot reach.
 
     The witness was queried first, so its information is some seconds old if our own attempt timed out.
     """
     since_ms = silence_ms(snapshot, node.address) or 0
-    if witness.startswith("Sentinel") and since_ms >= _PING_OVERDUE_MS:
-        return f"and {witness} has had no answer from it for {since_ms // 1000} s or more, but does not see it down yet"
+    if witness.is_sentinel and since_ms >= _PING_OVERDUE_MS:
+        silence = f"{since_ms // 1000} s or more"
+        return f"and {witness.name} has had no answer from it for {silence}, but does not see it down yet"
     has_timed_out = node.error_kind in (ErrorKind.NO_CONTACT, ErrorKind.NO_REPLY)
-    if witness.startswith("node"):
+    if witness.is_upstream:
         # The replica has opened that connection, which does not show that it accepts any.
-        return f"but it {'was just replicating' if has_timed_out else 'replicates'} from {witness}"
-    return f"but {witness} {'reached it just before' if has_timed_out else 'reaches it'}"
+        return f"but it {'was just replicating' if has_timed_out else 'replicates'} from {witness.name}"
+    return f"but {witness.name} {'reached it just before' if has_timed_out else 'reaches it'}"
 
 
 def _unreachable_state(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> NodeState:

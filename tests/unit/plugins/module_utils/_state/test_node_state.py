@@ -116,3 +116,11 @@ def test_unreachable_master_message_says_when_sentinel_last_reached_it(age_ms: i
         views(master=master_entry(last_ok_ping_ms=age_ms)), nodes(replace(unreachable(OM), error_kind=kind))
     )
     assert node_state(seen, OM).cause.endswith(said)
+
+
+@pytest.mark.parametrize(("lost", "said"), [(R, f"it replicates from node {OM}"), (OM, f"replica {R} reaches it")])
+def test_node_that_only_another_node_reaches_is_described_by_the_direction_of_their_link(lost, said: str) -> None:
+    master = master_node(link={"attached": (AttachedReplica(R, "online", 1000, 0),)})
+    answering = [it for it in (master, replica_node(R, info={"master_last_io_seconds_ago": "0"})) if it.address != lost]
+    silent = views(master=master_entry(last_ok_ping_ms=9000), replicas=(replica_entry(R, last_ok_ping_ms=9000),))
+    assert node_state(snapshot(silent, [*answering, unreachable(lost)]), lost).cause.endswith(said)
