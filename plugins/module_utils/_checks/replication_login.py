@@ -14,6 +14,7 @@ from .._model.address import Address
 from .._model.finding import WARNING, Check, finding, not_known, ok, refusal
 from .._model.snapshot import NodeView, Snapshot
 from .._model.wording import joined, joined_by_fault
+from .._state.commands import DeniedCommands
 from .._state.saving import how_to_save
 from .context import CheckContext
 from .spec import CheckSpec
@@ -92,5 +93,5 @@ def _login_check(snapshot: Snapshot, follower: Address, texts: Mapping[Address, 
         "On every node, including the master, CONFIG SET masterauth (and masteruser) to the login that the nodes"
         f" accept for replication, and {how_to_save(*snapshot.nodes)}."
         + " Where a command is denied, allow it with ACL SETUSER."
-        * ("may not send" in errors),
+        * any(isinstance(text, DeniedCommands) for text in texts.values()),
     )

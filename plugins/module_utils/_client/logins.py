@@ -17,7 +17,7 @@ from .._model.errors import AuthError, LinkError, ReplyError
 from .._model.hold import is_held
 from .._model.identity import own_nodes
 from .._model.snapshot import Snapshot
-from .._state.commands import is_reachable
+from .._state.commands import DeniedCommands, is_reachable
 from .options import Access
 from .pool import ConnectionPool
 
@@ -112,7 +112,7 @@ def _may_replicate(pool: ConnectionPool, leader: Address, access: Access) -> str
         refused = dry_run(pool, leader, user, REPLICATION_COMMANDS)
     except LinkError:
         return ""
-    return f"user {user} may not send {', '.join(refused)} there" if refused else ""
+    return DeniedCommands(f"user {user} may not send {', '.join(refused)} there") if refused else ""
 
 
 def coordination_refused(

@@ -125,6 +125,10 @@ def out_of_memory(node: NodeView, part: str) -> Check:
     )
 
 
+class DeniedCommands(str):
+    """Why a node could not replicate, if its login works and its user lacks only permissions."""
+
+
 def command_checks(node: NodeView, commands: Sequence[str], part: str = "") -> list[Check]:
     """Return a critical finding if the node refuses any of these commands, otherwise an empty list.
 

@@ -11,6 +11,7 @@ from functools import partial
 from typing import Any
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.replication_login import failed_logins
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clock import Clock
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.logins import possible_links, try_logins
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import Access
@@ -346,6 +347,7 @@ def test_failed_replication_login_is_reported_per_node_pair(pool: ProbedFleet) -
     pool.login = login
     found = evidence(pool).logins
     assert found == {(OM, R): "it refuses the login: WRONGPASS", (OM, S): None, (R, S): "", (S, R): ""}
+    assert "ACL SETUSER" not in failed_logins(snapshot(), found)[0].remedy
 
 
 def test_login_probe_names_user_lacking_psync_permission(pool: ProbedFleet) -> None:
@@ -355,6 +357,7 @@ def test_login_probe_names_user_lacking_psync_permission(pool: ProbedFleet) -> N
     assert found[OM, R] == "user repl may not send PSYNC there"
     assert found[S, R] == "user default may not send PSYNC there"
     assert found[OM, S] == ""
+    assert all("ACL SETUSER" in check.remedy for check in failed_logins(snapshot(), found))
 
 
 def test_an_error_after_the_login_is_no_failed_login(pool: ProbedFleet) -> None:
