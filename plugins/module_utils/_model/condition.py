@@ -12,6 +12,8 @@ from .text_enum import TextEnum
 
 DENIES_ACCESS = "cannot be queried: "
 """How a message describes a node with the condition ``no_access``, before its error."""
+OUT_OF_REACH = "cannot be reached from here"
+"""How a message describes a node with the condition ``unreachable``."""
 
 
 class Condition(TextEnum):

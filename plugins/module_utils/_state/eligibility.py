@@ -11,7 +11,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from .._model.address import Address
-from .._model.condition import Condition
+from .._model.condition import DENIES_ACCESS, Condition
 from .._model.error_table import ERRORS
 from .._model.identity import foreign_nodes, unlisted_replicas
 from .._model.replies import NEVER_MS, MasterEntry, ReplicaEntry
@@ -149,7 +149,7 @@ def assess_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Eligibility]
 def _assess_hidden(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> Eligibility:
     own, lag_bytes = _own_reasons(snapshot, node, max_lag_bytes)
     if not node.reachable:
-        own = [("target_down", f"it cannot be queried: {node.error}")]
+        own = [("target_down", f"it {DENIES_ACCESS}{node.error}")]
     priority = node.replication.priority if node.replication is not None and node.replication.priority >= 0 else 1
     return Eligibility(
         address=node.address,

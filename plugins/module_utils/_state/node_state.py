@@ -13,7 +13,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 from .._model.address import Address
-from .._model.condition import DENIES_ACCESS, Condition
+from .._model.condition import DENIES_ACCESS, OUT_OF_REACH, Condition
 from .._model.errors import ErrorKind
 from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import is_foreign, is_unresolved, may_follow_our_node, written_apart
@@ -297,7 +297,7 @@ def _unreachable_state(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -
         since_ms = silence_ms(snapshot, node.address) or 0
         since = f", and no Sentinel that answers has reached it for {since_ms // 1000} s" if since_ms >= 1000 else ""
         return NodeState(node.address, Condition.DEAD, f"does not answer ({node.error}){since}{loading}")
-    cause = f"cannot be reached from here ({node.error}), {_describe_last_contact(snapshot, node, witness)}{loading}"
+    cause = f"{OUT_OF_REACH} ({node.error}), {_describe_last_contact(snapshot, node, witness)}{loading}"
     state = NodeState(node.address, Condition.UNREACHABLE, cause)
     master = snapshot.node(snapshot.master_address)
     attached = _attached(snapshot, master, node.address)

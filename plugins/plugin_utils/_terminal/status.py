@@ -13,6 +13,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from ...module_utils._model.condition import DENIES_ACCESS, OUT_OF_REACH
 from ...module_utils._model.wording import ACTION_WORDS, without_servers
 from .._records.health import Check, root_causes
 from .._records.parser import parse
@@ -25,10 +26,6 @@ HEADER = ("NAME", "MASTER", "IN SYNC", "LAG BYTES", "SENTINELS", "WOULD PROMOTE"
 _REPLICA_RANKING_EXPLANATION_TEXT = (
     "by settings that match the master's, then replica-priority, version, and Sentinel's own order"
 )
-
-
-_NOT_QUERIED = re.compile("it cannot be (queried|reached from here)")
-"""In a finding about a replica that is running, but that could not be asked."""
 
 
 def status_lines(
@@ -66,7 +63,9 @@ def _causes(row: Mapping[str, Any]) -> list[Check]:
 
 
 def _in_sync_cell(row: Mapping[str, Any]) -> str:
-    unknown = sum(it["name"] == "replica" and bool(_NOT_QUERIED.search(it["detail"])) for it in row["findings"])
+    # Count the replicas that are running, but could not be asked.
+    details = [it["detail"] for it in row["findings"] if it["name"] == "replica"]
+    unknown = sum(DENIES_ACCESS in detail or OUT_OF_REACH in detail for detail in details)
     if unknown and not row["replicas_in_sync"]:
         return f"? of {row['replicas']}"
     return f"{row['replicas_in_sync']} of {row['replicas']}" + f", {unknown} not checked" * bool(unknown)
