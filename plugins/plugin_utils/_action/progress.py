@@ -94,7 +94,7 @@ class MoveFormatter:
             return PURPOSES.get(entry["step"], "")
         if kind == EntryKind.WAITING:
             return f"still waiting: {detail}"
-        said = ENTRY_KINDS[kind].replace("the subject", entry["subject"] or "a server", 1)
+        said = ENTRY_KINDS[kind].format(subject=entry["subject"] or "a server")
         text = detail if kind in _ENTRY_KINDS_PRINTED_VERBATIM else f"{said}: {detail}" if detail else said
         if kind in _ENTRY_KINDS_SHOWING_TIME_SINCE_FENCE and self._fenced_ms is not None:
             text += f", {entry['at_ms'] - self._fenced_ms:.1f} ms after writes were stopped"

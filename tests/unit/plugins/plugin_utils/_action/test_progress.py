@@ -94,7 +94,7 @@ def test_switchover_progress_shows_all_steps_in_order() -> None:
     begun = [entry["step"] for entry in result["timeline"] if entry["kind"] == EntryKind.STEP_BEGINS]
     result_keys = [line.split()[2] for line in lines]
     assert list(dict.fromkeys(result_keys)) == list(dict.fromkeys(begun))
-    assert not any("the subject" in line for line in lines)
+    assert not any("subject" in line for line in lines)
     assert sum(f"every Sentinel reports {R}" in line for line in lines) == 1
     assert not any(line.count("every Sentinel reports") > 1 for line in lines)
     assert len(lines) <= 2 * len(begun)
