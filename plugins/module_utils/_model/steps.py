@@ -169,5 +169,11 @@ STEPS: tuple[Step, ...] = (
 )
 """Every step, in the order in which a run can come to them."""
 
+RAISE_PRIORITY = "raise replica-priority"
+RESTORE_PRIORITIES = "restore the priorities"
+REFUSE_WRITES = "refuse writes"
+UNUSUAL_STEPS = (RAISE_PRIORITY, RESTORE_PRIORITIES, REFUSE_WRITES)
+"""How the steps begin that a plan for a fenced switchover shows even without -v, besides its repairs."""
+
 REPORTED_WAIT = "wait"
 """The step in which ``recover`` says by itself why it waits and for how long, so that no "still running" is needed."""

@@ -14,6 +14,7 @@ from typing import Any
 from .._model.address import Address
 from .._model.release import Release
 from .._model.snapshot import NodeView
+from .._model.steps import RAISE_PRIORITY, REFUSE_WRITES, RESTORE_PRIORITIES
 from .._model.strategy import PromotedBy, Strategy
 from .._model.text_enum import TextEnum, text_or_none
 from .._state.markers import OVERRIDE_PRIORITY
@@ -248,7 +249,7 @@ def self_recovery_within_ms(old_master: NodeView, down_after_ms: int) -> int | N
 
 
 def steps(plan: Plan) -> list[str]:
-    """Describe the plan for the user, with one line for each step."""
+    """Describe the plan for the user, with one line for each step. ``UNUSUAL_STEPS`` has those shown without -v."""
     repairs = [str(repair) for repair in plan.repairs]
     if plan.action == Action.JOIN:
         return [
@@ -259,10 +260,10 @@ def steps(plan: Plan) -> list[str]:
     if plan.action in (Action.NOTHING, Action.REPAIR) or plan.new_master is None:
         return repairs
     raised = [
-        f"raise replica-priority on {it.address} from {it.priority} to {it.raised}, so that Sentinel ranks it lower"
+        f"{RAISE_PRIORITY} on {it.address} from {it.priority} to {it.raised}, so that Sentinel ranks it lower"
         for it in plan.priority_overrides
     ]
-    lowered = ["restore the priorities"] if plan.priority_overrides else []
+    lowered = [RESTORE_PRIORITIES] if plan.priority_overrides else []
     before = (
         _steps_of_the_fence(plan, raised) if plan.strategy == Strategy.FENCED and plan.action == Action.MOVE else raised
     )
@@ -273,7 +274,7 @@ def _steps_of_the_fence(plan: Plan, raised: list[str]) -> list[str]:
     if plan.fence == FenceKind.PAUSE:
         fence = f"pause writes on {plan.old_master} (the pause expires after {plan.lease_ms} ms unless it is renewed)"
     else:
-        fence = f"refuse writes on {plan.old_master} by min-replicas-to-write"
+        fence = f"{REFUSE_WRITES} on {plan.old_master} by min-replicas-to-write"
     waited = ", ".join(str(address) for address in (plan.new_master, *plan.other_candidates))
     return [
         f"wait for {waited} to catch up before writes are stopped",

@@ -30,6 +30,7 @@ class MovePlan:
     siblings: tuple[str, ...] = ()
     lagging: tuple[str, ...] = ()
     leaders: tuple[str, ...] = ()
+    repairs: tuple[str, ...] = ()
     steps: tuple[str, ...] = ()
     notes: tuple[str, ...] = ()
     fence: str = ""

@@ -13,6 +13,7 @@ from dataclasses import replace
 
 from ...module_utils._model.command_line import steps_of
 from ...module_utils._model.notes import ROLE_SAVED, has_paused_twice, paused_for
+from ...module_utils._model.steps import UNUSUAL_STEPS
 from .._common.host_match import host_part
 from .._common.results import Result
 from .._records.drill import PARTS, Drill
@@ -21,9 +22,6 @@ from .._records.switchover import Drain, Switchover
 from .clients import arrival_line, client_lines
 
 # ---- one switchover --------------------------------------------------------------------------------------------------
-
-_USUAL_STEPS = ("wait ", "pause writes", "give clients", "make ", "send SENTINEL", "rewrite the", "close the")
-"""How the steps of an ordinary fenced switchover begin."""
 
 
 def failover_lines(result: Switchover, master_name: str, headline: str = "", is_brief: bool = False) -> list[str]:
@@ -85,9 +83,9 @@ def _plan_lines(result: Switchover, is_brief: bool) -> Sequence[str]:
     if result.outcome != "planned":
         return ()
     longest_ms = result.plan.worst_case_write_stop_ms
-    hidden = _USUAL_STEPS if is_brief and (result.plan.action, result.plan.strategy) == ("move", "fenced") else ()
+    shows_all = not is_brief or (result.plan.action, result.plan.strategy) != ("move", "fenced")
     return [
-        *(step for step in result.plan.steps if not step.startswith(hidden)),
+        *(it for it in result.plan.steps if shows_all or it in result.plan.repairs or it.startswith(UNUSUAL_STEPS)),
         *([f"writes pause for {longest_ms:g} ms at most, unless the run is killed"] if longest_ms else []),
     ]
 
