@@ -19,6 +19,10 @@ ACTION_WORDS = {
 }
 """How "a run would" continues, for each action of a plan that starts no switchover."""
 
+NODE, SENTINEL = "node", "Sentinel"
+PLURALS = {NODE: "nodes", SENTINEL: "Sentinels"}
+"""The nouns of findings in the form ``NOUN ADDRESS: FAULT``, which ``joined_by_fault`` can merge."""
+
 
 def joined(items: Iterable[object]) -> str:
     """Join several things with commas."""
@@ -40,7 +44,7 @@ def joined_by_fault(texts: Iterable[str]) -> str:
     """Join findings with semicolons. Servers with the same fault share one, as in ``nodes A, B refuse the login``."""
     servers: dict[tuple[str, str], list[str]] = {}
     for text in dict.fromkeys(texts):
-        found = re.fullmatch(r"(node |Sentinel |)(\S+:\d+): (.+)", text)
+        found = re.fullmatch(rf"({NODE} |{SENTINEL} |)(\S+:\d+): (.+)", text)
         servers.setdefault((found[1], found[3]) if found else ("", text), []).extend([found[2]] if found else [])
     return "; ".join(_about(noun, them, fault) for (noun, fault), them in servers.items())
 
@@ -49,7 +53,8 @@ def _about(noun: str, servers: Sequence[str], fault: str) -> str:
     if len(servers) < 2:
         return "".join(f"{noun}{server}: " for server in servers) + fault
     plural = re.sub("^: it (ask|refuse)s ", r" \1 ", f": {fault}")
-    return noun.replace(" ", "s ") + joined(servers) + re.sub("^: it ", ": each ", plural)
+    nouns = f"{PLURALS[noun.rstrip()]} " if noun else ""
+    return nouns + joined(servers) + re.sub("^: it ", ": each ", plural)
 
 
 def without_servers(text: str) -> str:

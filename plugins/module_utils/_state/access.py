@@ -15,7 +15,7 @@ from .._model.errors import ErrorKind
 from .._model.finding import CRITICAL, Check, finding
 from .._model.identity import is_name
 from .._model.snapshot import NodeView, SentinelView, Snapshot
-from .._model.wording import joined
+from .._model.wording import NODE, SENTINEL, joined
 from .node_state import heard_by, is_unlinked_since_start
 
 LOAD_CERTIFICATE = (
@@ -35,8 +35,8 @@ DELEGATE = "(delegate_to)"
 FOR_A_DRAIN = "(for a drain, master_names)"
 
 LOGIN_NAMES = {
-    "node": {"user": "redis_username", "option": "redis_password", "exported": "REDIS_PASSWORD"},
-    "Sentinel": {"user": "sentinel_username", "option": "sentinel_password", "exported": "REDIS_SENTINEL_PASSWORD"},
+    NODE: {"user": "redis_username", "option": "redis_password", "exported": "REDIS_PASSWORD"},
+    SENTINEL: {"user": "sentinel_username", "option": "sentinel_password", "exported": "REDIS_SENTINEL_PASSWORD"},
 }
 _NODE_PORT = 6379
 REACH_IT = "Check its bind and firewall. Behind NAT, set address_map."
@@ -131,14 +131,12 @@ CONNECTIONS_TO_A_NODE = 3
 
 def access_check(server: NodeView | SentinelView) -> Check:
     """Turn the connection error of a node or Sentinel into a critical finding with the matching remedy."""
-    noun = "Sentinel" if isinstance(server, SentinelView) else "node"
+    kind, noun = ("sentinel", SENTINEL) if isinstance(server, SentinelView) else ("node", NODE)
     code = server.error_code if server.error_code in _REMEDIES_BY_CODE else "unreachable"
     remedy = _remedy(server, code).format(**LOGIN_NAMES[noun], connections=CONNECTIONS_TO_A_NODE)
-    if noun == "Sentinel" and server.address.port == _NODE_PORT and (code == "auth" or may_need_tls(server)):
+    if noun == SENTINEL and server.address.port == _NODE_PORT and (code == "auth" or may_need_tls(server)):
         remedy = f"{_NODE_PORT} is usually a node's port: try 26379 in sentinels. If it is a Sentinel: {remedy}"
-    return Check(f"{noun.lower()}_{code}", CRITICAL, f"{noun} {server.address}: {server.error}", remedy).about(
-        server.address
-    )
+    return Check(f"{kind}_{code}", CRITICAL, f"{noun} {server.address}: {server.error}", remedy).about(server.address)
 
 
 def _remedy(server: NodeView | SentinelView, code: str) -> str:

@@ -14,6 +14,7 @@ from .._model.address import Address
 from .._model.finding import Check, refusal
 from .._model.notes import warning
 from .._model.snapshot import NodeView, Snapshot
+from .._model.wording import NODE
 
 RENAMED_REMEDY = (
     "These commands are probably renamed or disabled on it (rename-command). If they are renamed, set their new names"
@@ -140,7 +141,7 @@ def command_checks(node: NodeView, commands: Sequence[str], part: str = "") -> l
     if is_out_of_memory(refused.values()):
         return [out_of_memory(node, part)]
     errors = "; ".join(f"{name}: {text}" for name, text in refused.items())
-    subject = f"{node.address} ({part})" if part else f"node {node.address}: it"
+    subject = f"{node.address} ({part})" if part else f"{NODE} {node.address}: it"
     permission = any("NOPERM" in text for text in refused.values())
     return [
         refusal(

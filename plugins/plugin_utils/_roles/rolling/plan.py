@@ -15,7 +15,7 @@ from typing import Any
 from ....module_utils._input import addresses
 from ....module_utils._input.times import time_s
 from ....module_utils._model.abridged import abridged
-from ....module_utils._model.wording import without_servers
+from ....module_utils._model.wording import NODE, PLURALS, without_servers
 from ..._common.host_match import LookUp, no_dns
 from ..._common.results import Result
 from ..._records.health import Health, MasterView, root_causes
@@ -377,7 +377,7 @@ def _refuse_unhealthy(health: Sequence[Health], waivers: Sequence[str], excused:
         waived = [*waivers, *excused.get(result.item, ())]
         for text in failed_checks(result, waived):
             # One login serves all masters, so it is refused by the nodes of each.
-            fault = without_servers(text) if text.startswith("master_role: nodes ") else text
+            fault = without_servers(text) if text.startswith(f"master_role: {PLURALS[NODE]} ") else text
             causes.setdefault(fault, (text, []))[1].append(result.item)
         remedies.update({check.detail: check.remedy for check in result.unwaived(waived) if check.remedy})
     if causes:

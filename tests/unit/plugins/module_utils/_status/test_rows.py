@@ -63,8 +63,9 @@ def test_replica_that_only_sentinel_reaches_counts_in_total_and_as_not_checked()
     assert cells(examined(snapshot(nodes=[master_node(), replica_node(R), hidden])))[1] == "1 of 2, 1 not checked"
 
 
-def test_many_masters_without_password_show_the_cause_once_and_keep_their_counts() -> None:
-    denied = examined(snapshot(nodes=[NodeView(it, "it refuses the login", "auth") for it in (OM, R, S)]))
+@pytest.mark.parametrize("error", ["it refuses the login", "it rejects the login", "the login is wrong"])
+def test_many_masters_without_password_show_the_cause_once_and_keep_their_counts(error: str) -> None:
+    denied = examined(snapshot(nodes=[NodeView(it, error, "auth") for it in (OM, R, S)]))
     masters = status_result(dict.fromkeys("abcdefg", denied), False, "never")["masters"]
     screen = "\n".join(status_lines(masters))
     assert (screen.count("the login"), screen.count("? of 2"), "passed" in screen) == (1, 7, False)

@@ -10,6 +10,9 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.context import CheckContext, ProbeResults
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.host_match import host_addresses
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.health import Topology
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import Move
@@ -26,6 +29,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.p
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import Record, read_record
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.steps import Steps, StopError
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window
+from unit.builders import OM, R, S, snapshot
 
 HOSTS = {f"redis-{number}": [f"192.0.2.{number}", f"redis-{number}"] for number in range(1, 6)}
 NOW = "2026-10-05T02:00:00Z"
@@ -786,6 +790,15 @@ def test_sentinels_in_state_file_of_other_deployment_are_not_used(named: str) ->
 def test_precheck_failure_shared_by_several_masters_is_reported_once() -> None:
     refusal = plan(asked(MIXED, health=[unfit("shop"), unfit("cart")]))["refusal"]
     assert refusal == "The pre-check failed: shop, cart: fit_replicas: none. Nothing was done."
+
+
+@pytest.mark.parametrize("error", ["it refuses the login", "it rejects us", "the login is wrong"])
+def test_login_that_the_nodes_of_several_masters_refuse_is_reported_once_in_any_words(error: str) -> None:
+    seen = snapshot(nodes=[NodeView(it, error, "auth") for it in (OM, R, S)])
+    checks = json.dumps([it.as_row() for it in examine(CheckContext(seen, ProbeResults()), "before")])
+    ports = {"shop": ":6379", "cart": ":6380"}
+    health = [{"item": name, "checks": json.loads(checks.replace(":6379", port))} for name, port in ports.items()]
+    assert "shop, cart: master_role: " in plan(asked(MIXED, health=health))["refusal"]
 
 
 def test_resumed_run_repeats_no_host_if_only_report_remains() -> None:
