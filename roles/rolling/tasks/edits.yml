@@ -2,8 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+# For an unreachable host, Ansible quotes the task's first line and the two above, so the template is on the next.
+#
 # This task never fails, and the role evaluates its results. A host whose files are inaccessible is still maintained.
-- name: "{{ __rolling_edit_names[__rolling_action] }}"
+- name: >-
+    {{ __rolling_edit_names[__rolling_action] }}
   ansible.builtin.script:
     cmd: pending_edits.sh {{ item.arguments }}
     executable: /bin/sh # Ansible's temporary folder may be mounted noexec.

@@ -70,7 +70,11 @@ def test_rolling_maintenance_that_is_cut_short_shows_commands_that_work(site):
     status, rejected = site.type(f"{LOGIN} {printed('resume', lost)}")
     assert (status, "conflicting action statements" in rejected) == (4, True), rejected
 
-    for output in (lost, rejected):
+    write_tasks(site, "play.yml", {"raw": "kill -INT $LAB_PID"}, {"raw": "sleep 20"})
+    status, interrupted = site.type(f"{LOGIN} LAB_PID=$$ exec {printed('resume', rejected)}")
+    assert status != 0, interrupted
+
+    for output in (lost, rejected, interrupted):
         summary = output.partition(CUT_SHORT)[2]
         assert MOVED in summary, output
         assert "0 of 1 hosts are done. 1 move. No acknowledged write was lost." in summary
