@@ -48,12 +48,13 @@ class Arrivals:
         # In a rolling upgrade, only the new master may show libraries.
         self._by_library = any(row.library for row in rows)
         self._writers = [row for row in writers(rows, MAY_WRITE) if row.idle_s <= RECENT_WRITE_S or row.is_blocked]
+        named = {row.id: row for row in with_libraries(rows, libraries)}
         # The libraries that the demotion closes reconnect at once. Others may do so only for their next command.
-        eager = {row.id for row in with_libraries(rows, libraries) if may_close_early(row)}
+        eager = {row.id for row in named.values() if may_close_early(row)}
         soon = {row for row in self._writers if row.idle_s <= ACTIVE_S or row.is_blocked or row.id in eager}
         soon.update(row for row in rows if row.id in eager and row.idle_s <= ACTIVE_S)
         self._expected = Counter(map(self._key, soon))
-        self._slow = {self._key(row) for row in soon if library_of(row).asks_slowly}
+        self._slow = {self._key(row) for row in soon if library_of(named[row.id]).asks_slowly}
         self._seen: Counter[Key] | None = None
 
     @property

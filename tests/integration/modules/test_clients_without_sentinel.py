@@ -71,14 +71,18 @@ def test_ioredis_that_is_closed_before_any_refusal_writes_again_when_its_name_ha
     assert "CLIENT KILL" not in str(result["notes"])
 
 
-def test_rare_writer_behind_a_late_name_is_freed_by_the_command_in_the_result() -> None:
-    with Deployment(down_after_ms=_DOWN_AFTER_MS) as deployment, ExitStack() as stack:
-        old, new, _other = deployment.nodes()
+@pytest.mark.parametrize("module", ["failover", "drain"])
+def test_rare_writer_behind_a_late_name_is_freed_by_the_command_in_the_result(module: str) -> None:
+    hosts = ("127.0.0.2", "127.0.0.3")
+    with Deployment(replicas=1, host=hosts, down_after_ms=_DOWN_AFTER_MS) as deployment, ExitStack() as stack:
+        old, new = deployment.nodes()
         name = stack.enter_context(LatencyProxy([old.address], 0))
         host, port = name.address_map[old.address].split(":")
         writer = stack.enter_context(Redis(host, int(port)))
         writer.incr("visits")
-        result = run_module("failover", target=new.address, **where(deployment))
+        options = {"hosts": [old.host]} if module == "drain" else {"master_name": "mymaster"}
+        result = run_module(module, sentinels=deployment.sentinel_addresses, **options)
+        (result,) = result.get("masters", [result])
         writer.connection_pool.disconnect()
         for _write in range(2):
             with pytest.raises(ReadOnlyError):

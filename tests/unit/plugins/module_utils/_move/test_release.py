@@ -381,6 +381,10 @@ def test_run_waits_half_a_second_for_busy_writers_and_says_how_to_close_those_no
     assert any(note.endswith(f"send CLIENT KILL TYPE normal to {OM}") for note in notes) == advises
 
 
+def test_slow_library_gets_no_advice_if_only_the_option_names_it() -> None:
+    assert "CLIENT KILL" not in str(switched(world_with(client()), client_libraries=("node-redis",))["notes"])
+
+
 def test_slow_library_gets_the_advice_if_it_has_come_back_to_the_old_master() -> None:
     world = world_with(client("node-redis"))
     back = {950: client("node-redis", command="client|setinfo")}
