@@ -26,6 +26,7 @@ COMMITS = {
     "1.3.0": "3b89ef53",
     "1.4.0": "da0a2daa",
     "1.5.0": "0eb2d6d1",
+    "1.6.0": "7aa17394",
 }
 """The commit or tag of each release, oldest first."""
 RELEASES = tuple(COMMITS)
