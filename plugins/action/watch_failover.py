@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ..plugin_utils._action.inventory_names import PlainAction
+from ..plugin_utils._action.installed import PlainAction
 
 
 class ActionModule(PlainAction):

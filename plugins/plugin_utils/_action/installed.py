@@ -57,3 +57,22 @@ class ModuleAction(NamingAction):
     def _update_module_args(self, module_name: str, *args: Any, **kwargs: Any) -> None:
         """Make errors and the system log name the real module, not the wrapper ``run_installed`` that launches it."""
         super()._update_module_args(self._launched_module if module_name == LAUNCHER else module_name, *args, **kwargs)
+
+
+class PlainAction(ModuleAction):
+    """Runs the module of the task's name, also with ``async``."""
+
+    _supports_async = True
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        """Run the module. Ansible packs one that runs in the background, as it does without an action plugin."""
+        result = super().run(tmp, task_vars)
+        name = f"redis_ha.sentinel.{self._task.action.rpartition('.')[2]}"
+        if not self._task.async_val:
+            return {**result, **self.run_module(name, task_vars)}
+
+        def start() -> Any:
+            is_wrapped = not self._connection.has_native_async
+            return self._execute_module(module_name=name, task_vars=task_vars, wrap_async=is_wrapped)
+
+        return {**result, **self.on_delegate(start, task_vars or {})}

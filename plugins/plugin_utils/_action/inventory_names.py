@@ -10,14 +10,12 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-import functools
 import os
 import re
 from collections.abc import Collection, Mapping
 from typing import Any
 
 from ansible import context
-from ansible.plugins.action import normal
 
 from ...module_utils._ansible import argspec
 from ...module_utils._ansible.connection_options import OPTIONS
@@ -83,11 +81,3 @@ class NamingAction(DelegatingAction):
             # An ad-hoc command writes a mapping as name=target or as JSON.
             values += re.findall(r"[\w.-]+", targets)
         return {entry.host for value in values for entry in entries_in(value) if not is_address(entry.host)}
-
-
-class PlainAction(NamingAction, normal.ActionModule):
-    """Runs a module as Ansible does without an action plugin, also with ``async``."""
-
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Run the module."""
-        return self.on_delegate(functools.partial(super().run, tmp, task_vars), task_vars or {})

@@ -66,6 +66,18 @@ def test_switchover_playbook_works_under_mitogen(workspace):
         assert deployment.master() != old
 
 
+def test_module_without_own_action_runs_from_installed_files_unless_it_is_async(workspace, tmp_path):
+    python, log = tmp_path / "python", tmp_path / "log"
+    python.write_text(f'#!/bin/sh\necho "${{REDIS_HA_MODULE_FILE##*/}}" >>{log}\nexec {workspace.python} "$@"\n')
+    python.chmod(0o755)
+    command = f"ansible localhost -m redis_ha.sentinel.topology_info -a sentinels=127.0.0.1:1 -e ansible_python_interpreter={python}"
+    for options, launched in (("", {"topology_info.py"}), ("--background 300 --poll 1", {""})):
+        log.write_text("")
+        _status, output = workspace.type(f"{command} {options}", ANSIBLE_ASYNC_DIR=str(tmp_path))
+        assert "sentinel_unreachable" in output
+        assert set(log.read_text().splitlines()) == launched
+
+
 def test_modules_import_only_module_utils_basic_from_ansible():
     paths = (path for folder in ("modules", "module_utils") for path in (CHECKOUT / "plugins" / folder).rglob("*.py"))
     imported = {
