@@ -10,9 +10,13 @@ from __future__ import annotations
 
 from .._model.finding import WARNING, Check, finding, ok, refusal
 from .._model.snapshot import SentinelView, Snapshot
+from .._model.wording import joined_by_fault
 from .._state.access import FORGET_REPLACED
 from .._state.node_state import CALLED_DOWN
 from .spec import CheckSpec, Required
+
+FIRST_TO_CONNECT_FROM_ANY_ADDRESS = (7, 0, 0)
+"""Older Sentinels connect from the first address of their ``bind``. From 127.0.0.1 they reach no other host."""
 
 
 @CheckSpec(
@@ -33,7 +37,7 @@ def check_quorum(snapshot: Snapshot) -> list[Check]:
     return [
         refusal(
             "no_quorum",
-            "; ".join(f"Sentinel {view.address}: {view.quorum_detail}{_quorum_facts(snapshot, view)}" for view in bad),
+            joined_by_fault(f"Sentinel {it.address}: {it.quorum_detail}{_quorum_facts(snapshot, it)}" for it in bad),
             " ".join(dict.fromkeys(_why_no_quorum(snapshot, view) for view in bad)),
         )
     ]
@@ -84,7 +88,15 @@ def _why_no_quorum(snapshot: Snapshot, view: SentinelView) -> str:
         )
     if {other.replaced for other in snapshot.sentinels if not other.reachable} == {True}:
         return FORGET_REPLACED
+    if not all(other.reachable for other in snapshot.sentinels):
+        return (
+            "Start the Sentinels that are down, or fix the network between them: an automatic failover needs both the"
+            " quorum and a majority."
+        )
+    is_old = any(other.version < FIRST_TO_CONNECT_FROM_ANY_ADDRESS for other in snapshot.monitoring_sentinels)
     return (
-        "Start the Sentinels that are down, or fix the network between them: an automatic failover needs both the"
-        " quorum and a majority."
+        "Every Sentinel answers this run, so check the network between them, and their passwords (sentinel-user,"
+        " sentinel-pass)."
+        + " Before Redis 7.0, a Sentinel connects from the first address of its bind, so 127.0.0.1 must not come first."
+        * is_old
     )

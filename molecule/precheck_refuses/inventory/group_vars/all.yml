@@ -31,6 +31,7 @@ remedies:
     If that persists, check each named Sentinel's network, and its auth-user and auth-pass (SENTINEL SET).
   no_quorum: >-
     Start the Sentinels that are down, or fix the network between them: an automatic failover needs both the quorum and a majority.
+  apart: Every Sentinel answers this run, so check the network between them, and their passwords (sentinel-user, sentinel-pass).
   known_sentinels: Check the network between the two, and their passwords (sentinel-user, sentinel-pass).
 no_quorum: >-
   Sentinel %s: 1 usable Sentinels. Not enough available Sentinels to reach the specified quorum for this master. Not enough available Sentinels to

@@ -32,7 +32,7 @@ states:
     said: >-
       mymaster is not ready for a switchover: 5 of N checks failed.
       FAILED quorum: {{ no_quorum | format(sentinels[2]) }}
-      What to do: {{ remedies.no_quorum }}
+      What to do: {{ remedies.apart }}
       FAILED known_sentinels: Sentinel {{ sentinels[0] }} does not reach Sentinel {{ sentinels[2] }} (s_down), although this run can reach both
       What to do: {{ remedies.known_sentinels }}
       FAILED known_sentinels: Sentinel {{ sentinels[1] }} does not reach Sentinel {{ sentinels[2] }} (s_down), although this run can reach both

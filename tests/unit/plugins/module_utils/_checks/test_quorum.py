@@ -6,7 +6,8 @@
 from __future__ import annotations
 
 import pytest
-from unit.builders import master_entry
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import SentinelView
+from unit.builders import L0, L1, L2, master_entry
 from unit.situations import (
     Case,
     before,
@@ -15,6 +16,8 @@ from unit.situations import (
 )
 
 DOWN = frozenset({"master", "s_down"})
+NO_QUORUM = {"quorum_ok": False, "quorum_detail": "1 usable Sentinels. Not enough available Sentinels"}
+APART = "Every Sentinel answers this run, so check the network between them, and their passwords (sentinel-user, sentinel-pass)."
 
 
 CASES = [
@@ -38,10 +41,26 @@ CASES = [
     Case(
         "no quorum",
         "quorum",
-        before(with_view(0, quorum_ok=False, quorum_detail="1 usable Sentinels. Not enough available Sentinels")),
+        before([*views(**NO_QUORUM)[:1], *(SentinelView(it, "no", "unreachable") for it in (L1, L2))]),
         "critical",
         ("Sentinel 10.0.0.1:26379: 1 usable Sentinels. Not enough available Sentinels",),
         "Start the Sentinels that are down, or fix the network between them: an automatic failover needs both the quorum and a majority.",
+    ),
+    Case(
+        "all answer, but not each other",
+        "quorum",
+        before(views(**NO_QUORUM)),
+        "critical",
+        (f"Sentinels {L0}, {L1}, {L2}: 1 usable Sentinels. Not enough available Sentinels",),
+        APART,
+    ),
+    Case(
+        "the same before Redis 7.0",
+        "quorum",
+        before(views(**NO_QUORUM, version=(6, 2, 5))),
+        "critical",
+        (f"Sentinels {L0}, {L1}, {L2}: 1 usable Sentinels. Not enough available Sentinels",),
+        f"{APART} Before Redis 7.0, a Sentinel connects from the first address of its bind, so 127.0.0.1 must not come first.",
     ),
     Case(
         "one alone does not get into the master",
