@@ -78,6 +78,7 @@ class Sentinel:
     peers: list[Address] = field(default_factory=list)
     epoch: int = 0
     alive: bool = True
+    tilt: bool = False
     failover_state: str = ""
     promoted: Address | None = None
     other_master: Address | None = None
@@ -350,6 +351,7 @@ class Model(Clock):
         if words[0] == "INFO":
             return (
                 f"redis_version:7.0.15\nrun_id:process-{address}\nsentinel_masters:{2 if sentinel.other_master else 1}"
+                f"\nsentinel_tilt:{sentinel.tilt:d}"
             )
         if words[0] == "PUBLISH":
             return self._hear(sentinel, words[2].split(","))
@@ -362,7 +364,7 @@ class Model(Clock):
         reported = sentinel.promoted or sentinel.master
         flags = "master,failover_in_progress" if sentinel.failover_state else "master"
         state = {"name": NAME, "config-epoch": sentinel.epoch, "failover-state": sentinel.failover_state, "quorum": 2}
-        master = self._row(sentinel.master, flags) + row(**state) + self._timers(sentinel.master, flags)
+        master = self._row(sentinel.master, flags) + row(**state) + self._timers(sentinel, flags)
         return {
             "INFO-CACHE": self.info_cache,
             "MYID": sentinel_id(address),
@@ -373,13 +375,14 @@ class Model(Clock):
             "SENTINELS": [self._row(it, "sentinel") for it in sentinel.peers],
         }.get(words[1], "OK")
 
-    def _timers(self, master: Address, flags: str) -> list[str]:
+    def _timers(self, sentinel: Sentinel, flags: str) -> list[str]:
+        master = sentinel.master
         timers: dict[str, object] = {"down-after-milliseconds": self.down_after_ms}
         if master not in self.nodes or not self.nodes[master].alive:
             silent_ms = 600_000 if self.died_s is None else int(1000 * (self.time_s - self.died_s))
             killed_s = self.nodes[master].killed_s if master in self.nodes else 0.0
             timers |= {"last-ok-ping-reply": max(100, int(1000 * (self.time_s - killed_s)))}
-            if silent_ms > self.down_after_ms:
+            if silent_ms > self.down_after_ms and not sentinel.tilt:
                 timers |= {"flags": f"{flags},s_down,disconnected", "s-down-time": silent_ms - self.down_after_ms}
         return row(**timers)
 

@@ -109,8 +109,9 @@ class Advice:
 
     @property
     def is_sentinels_turn(self) -> bool:
-        """Whether Sentinel is going to replace the unreachable master, and a current replica exists."""
-        return self.outage is not None and self.outage.step == Step.WAIT_FOR_SENTINEL
+        """Whether Sentinel may still replace the unreachable master, and a current replica exists."""
+        outage = self.outage
+        return outage is not None and outage.may_be_replaced_soon and not (outage.is_alive or outage.why_stale)
 
     def restart_of_master(self) -> str:
         """Return "ADDRESS restarted N s ago" if the current master restarted recently, or else an empty string."""
@@ -184,10 +185,11 @@ class Advice:
         # Without a majority, another error already asks the operator to confirm that the other hosts are down.
         if outage.why_not_gone and not (self.request.min_sentinels or self._lacks_sentinel_majority):
             alone = "" if outage.can_elect else ", and reachable Sentinels cannot elect a leader"
-            text = f"the master {outage.master.address} may still take writes: {outage.why_not_gone}{alone}"
+            tilt = outage.tilt and f", and {outage.tilt}"
+            text = f"the master {outage.master.address} may still take writes: {outage.why_not_gone}{alone}{tilt}"
             yield FailoverError("master_heard", text, "" if outage.why_stale else REPAIR_NETWORK)
         if outage.why_stale and not any(self._unreachable_node_errors(choice)):
-            hurry = "" if outage.why_not_replaced else ". Hurry, Sentinel may promote a replica"
+            hurry = ". Hurry, Sentinel may promote a replica" * outage.may_be_replaced_soon
             yield FailoverError("loss_not_accepted", outage.why_stale + hurry, self._first_start(choice))
 
     def _why_candidate_may_be_stale(self, master: NodeView) -> str:

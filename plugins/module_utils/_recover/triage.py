@@ -30,7 +30,7 @@ from .._state.lost_master import NO_ANSWER, missed_s
 from .._state.markers import own_priority
 from .._state.node_history import has_data, write_count
 from .._state.node_state import is_loading
-from .._state.outage import Outage, assess_outage, unreachable_master
+from .._state.outage import Outage, Step, assess_outage, unreachable_master
 from .advice import Advice
 from .choice import (
     Choice,
@@ -413,12 +413,15 @@ class Triage:
         return len(self._loading_run_ids) >= CRASH_LOOP_STARTS
 
     def _report_restarts(self) -> None:
-        """Refuse if the master kept restarting until the timeout. Otherwise warn if it has begun to load again."""
+        """Refuse if the master keeps restarting, and has died again or the time is up. Warn if it loads once more."""
         starts = len(self._loading_run_ids)
         if starts <= 1 or why_failing_over(self.evidence.snapshot) or (choice := self.choice()) is None:
             return
         error = self.advice.crash_loop_error(choice.master, starts)
-        if self._keeps_restarting and self.job.clock.now_s() >= self.job.deadline_s:
+        # The outage rule would wait for yet another start, and then advise one.
+        outage = self.outage(choice)
+        is_awaited = outage is not None and outage.step == Step.START_MASTER and not self.request.has_consent
+        if self._keeps_restarting and (is_awaited or self.job.clock.now_s() >= self.job.deadline_s):
             raise error
         if self._is_master_loading:
             self.job.note(warning(f"{error.message}. If you did not restart it, it may keep crashing.", error.remedy))

@@ -61,9 +61,14 @@ def wait_for(snapshot: Snapshot, outage: Outage, refused_s: float, time_left_s: 
     spare_s = time_left_s - min(MAX_RESERVE_S, timeout_s / 2)
     if outage.why_stale:
         return Wait(f"{absent}, and {outage.why_stale}", spare_s) if spare_s > 0 else None
-    needs_time = refused_s >= 0 and (outage.why_not_gone or not outage.can_elect)
     left_s = min(restart_left_s, spare_s)
-    return Wait(f"{absent}, so it gets time to come back", left_s) if needs_time and left_s > 0 else None
+    if left_s <= 0:
+        return None
+    if outage.tilt:
+        # TILT usually ends by itself. Without Sentinel's verdict, a master that gives no answer cannot be replaced.
+        return Wait(f"{absent}, and Sentinel cannot replace it while {outage.tilt}", left_s)
+    needs_time = refused_s >= 0 and (outage.why_not_gone or not outage.can_elect)
+    return Wait(f"{absent}, so it gets time to come back", left_s) if needs_time else None
 
 
 def may_copy_old_data_at_once(replica: NodeView, has_aof: bool | None) -> bool:

@@ -8,8 +8,10 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from .._model.snapshot import SentinelView, Snapshot
-from .._model.wording import joined
+from .._model.wording import joined, with_verb
 
 
 def votes_needed(snapshot: Snapshot) -> int:
@@ -21,8 +23,23 @@ def votes_needed(snapshot: Snapshot) -> int:
 def can_elect_leader(snapshot: Snapshot) -> bool:
     """Return whether enough Sentinels answer, reach each other and vote for each other to authorize a failover."""
     views = snapshot.monitoring_sentinels
-    has_quorum = any(view.quorum_ok and view.master and view.master.quorum <= len(views) for view in views)
-    return has_quorum and 2 * len(views) > len(snapshot.sentinels) and not lacks_votes(snapshot)
+    return _has_quorum(views) and 2 * len(views) > len(snapshot.sentinels) and not lacks_votes(snapshot)
+
+
+def blocking_tilt(snapshot: Snapshot) -> str:
+    """Name the Sentinels in TILT if that alone prevents a failover for now. Otherwise return an empty string.
+
+    In TILT a Sentinel sees no master down, so it does not count for the quorum. It still votes for a leader.
+    """
+    views = snapshot.monitoring_sentinels
+    alert = [view for view in views if not view.tilt]
+    if _has_quorum(alert) or not can_elect_leader(snapshot):
+        return ""
+    return f"{with_verb([view.address for view in views if view.tilt], 'is', 'are', 'Sentinel')} in TILT"
+
+
+def _has_quorum(views: Sequence[SentinelView]) -> bool:
+    return any(view.quorum_ok and view.master and view.master.quorum <= len(views) for view in views)
 
 
 def refusing_sentinels(snapshot: Snapshot) -> list[SentinelView]:

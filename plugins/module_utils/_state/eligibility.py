@@ -68,7 +68,7 @@ class Eligibility:
 
     Attributes:
         address: The address of the replica, as Sentinel shows it.
-        priority: Its ``replica-priority`` without a switchover's temporary increase.
+        current_priority: Its ``replica-priority`` as Sentinel reads it, with any increase that a killed run has left.
         run_id: Its run id, by which Sentinel breaks a tie.
         lag_bytes: How far its applied offset was behind the master's; -1 if that is not known.
         sentinel_reasons: Why Sentinels would not choose it, as (code, text).
@@ -79,13 +79,18 @@ class Eligibility:
     """
 
     address: Address
-    priority: int
+    current_priority: int
     run_id: str
     lag_bytes: int
     sentinel_reasons: tuple[tuple[str, str], ...]
     own_reasons: tuple[tuple[str, str], ...]
     electable: bool
     hidden: bool = False
+
+    @property
+    def priority(self) -> int:
+        """Its ``replica-priority`` without a switchover's temporary increase."""
+        return without_override(self.current_priority)
 
     @property
     def eligible(self) -> bool:
@@ -153,7 +158,7 @@ def _assess_hidden(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> El
     priority = node.replication.priority if node.replication is not None and node.replication.priority >= 0 else 1
     return Eligibility(
         address=node.address,
-        priority=without_override(priority),
+        current_priority=priority,
         run_id=node.run_id,
         lag_bytes=lag_bytes,
         sentinel_reasons=(),
@@ -189,7 +194,7 @@ def _assess(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> Eligibi
         by_sentinel["target_never_promoted"] = "a Sentinel still shows its earlier replica-priority 0"
     return Eligibility(
         address=address,
-        priority=without_override(entries[0][1].priority if priority is None else priority),
+        current_priority=entries[0][1].priority if priority is None else priority,
         run_id=entries[0][1].run_id,
         lag_bytes=lag_bytes,
         sentinel_reasons=tuple(by_sentinel.items()),

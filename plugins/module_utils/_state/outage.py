@@ -28,7 +28,7 @@ from .._model.identity import own_nodes
 from .._model.snapshot import NodeView, Snapshot
 from .._model.text_enum import TextEnum
 from .._model.wording import joined, with_verb
-from .election import can_elect_leader, lacks_votes, refused_votes
+from .election import blocking_tilt, can_elect_leader, lacks_votes, refused_votes
 from .eligibility import assess_replicas
 from .lost_master import (
     closed_link_s,
@@ -75,7 +75,8 @@ class Outage:
         missing_bytes: How far even the best replica is known to be behind; 0 if it is not.
         has_aof: Whether Sentinel last saw it with a complete append-only file; ``None`` if that is unknown.
         is_assumed: Whether a replica counts as current only because no Sentinel can date the master's last answer.
-        can_elect: Whether the Sentinels can elect a leader.
+        can_elect: Whether the Sentinels can elect a leader, at the latest when none is in TILT.
+        tilt: Which Sentinels are in TILT, if that alone prevents a failover; otherwise empty.
         successors: The replicas among which Sentinel would choose; empty if it cannot fail over.
         why_stale_successor: Why none of those is shown to be current; empty if one is.
         why_not_replaced: Why Sentinel will not replace the master, as a sentence; empty if it still may.
@@ -90,9 +91,15 @@ class Outage:
     has_aof: bool | None
     is_assumed: bool
     can_elect: bool
+    tilt: str
     successors: tuple[Address, ...]
     why_stale_successor: str
     why_not_replaced: str
+
+    @property
+    def may_be_replaced_soon(self) -> bool:
+        """Whether Sentinel may still fail over, if only after its TILT."""
+        return bool(self.tilt) or not self.why_not_replaced
 
     @property
     def step(self) -> Step:
@@ -138,6 +145,7 @@ def assess_outage(snapshot: Snapshot, survivors: Sequence[NodeView] | None = Non
         has_aof=had_append_only_file(snapshot, master.address),
         is_assumed=not why_stale and any(master_silent_ms(snapshot, master.address, it) is None for it in survivors),
         can_elect=can_elect_leader(snapshot),
+        tilt=blocking_tilt(snapshot),
         successors=successors,
         why_stale_successor=_why_stale(snapshot, master, known_successors) if known_successors else "",
         why_not_replaced=_why_not_replaced(snapshot, successors),
@@ -214,15 +222,21 @@ def _why_not_gone(snapshot: Snapshot, master: NodeView, successors: Sequence[Add
 
 def _successors(snapshot: Snapshot) -> tuple[Address, ...]:
     """Return the replicas with the best priority that Sentinel could promote. It chooses among them by offset."""
-    if not can_elect_leader(snapshot) or stuck_leader_in(snapshot):
+    if not can_elect_leader(snapshot) or blocking_tilt(snapshot) or stuck_leader_in(snapshot):
         return ()
     electable = [it for it in assess_replicas(snapshot, DEFAULT_MAX_LAG_BYTES) if it.electable]
-    return tuple(it.address for it in electable if it.priority == min(other.priority for other in electable))
+    best = min((it.current_priority for it in electable), default=None)
+    return tuple(it.address for it in electable if it.current_priority == best)
 
 
 def _why_not_replaced(snapshot: Snapshot, successors: Sequence[Address]) -> str:
     if lacks_votes(snapshot):
         return f"Sentinel cannot replace the master: {refused_votes(snapshot)}"
+    if tilt := blocking_tilt(snapshot):
+        return (
+            f"Sentinel cannot replace the master while {tilt}, which lasts until 30 s after the last stall or clock"
+            " jump"
+        )
     if not successors:
         can_elect = can_elect_leader(snapshot) and not stuck_leader_in(snapshot)
         why = (
@@ -231,7 +245,7 @@ def _why_not_replaced(snapshot: Snapshot, successors: Sequence[Address]) -> str:
             else "the Sentinels that answer cannot elect a leader"
         )
         return f"Sentinel is not expected to replace the master: {why}"
-    down_ms = min(view.master.down_for_ms for view in snapshot.monitoring_sentinels if view.master)
+    down_ms = min(view.master.down_for_ms for view in snapshot.monitoring_sentinels if view.master and not view.tilt)
     if down_ms < OVERDUE_MS:
         return ""
     return (

@@ -270,3 +270,21 @@ def test_brief_recover_refusal_shows_cause_node_table_and_remedy_in_last_40_line
         denied = recover(deployment, redis_username="operator", redis_password="secret")
         assert (denied["error"], denied["msg"].count("NOPERM")) == ("node_not_permitted", 1), denied
         assert all(node.address in denied["msg"] for node in deployment.nodes())
+
+
+def test_status_names_tilt_that_prevents_the_failover_and_recover_steps_in() -> None:
+    with deployment_with_default_timers("redis-7.0", down_after_ms=5000) as deployment:
+        a, b, c = deployment.nodes()
+        keys = write_keys(deployment, a, "key", [b, c])
+        dead, tilted, alert = deployment.sentinels
+        # Two ticks are always further apart than this, so each begins TILT anew.
+        tilted.command("SENTINEL", "DEBUG", "tilt-trigger", "1")
+        deployment.wait_for(lambda: tilted.client().info("sentinel")["sentinel_tilt"], 30, "TILT")
+        dead.kill()
+        a.kill()
+        deployment.wait_for(lambda: "s_down" in sentinel_master_entry(alert)["flags"], 60, "the master to be down")
+        remedy = master_status(deployment)["state"]["remedy"]
+        assert (f"while Sentinel {tilted.address} is in TILT" in remedy, "Wait:" in remedy) == (True, False), remedy
+        result = recover(deployment, timeout=20)
+        assert result["outcome"] == "switched", result
+        assert keys_of(deployment.master()) == keys

@@ -275,6 +275,28 @@ def test_recover_names_crash_loop_and_prints_command_that_goes_on(has_aof: bool)
         assert_fully_recovered(deployment, deployment.master(), keys)
 
 
+def test_recover_gives_up_on_master_that_stays_dead_for_a_while_between_its_starts() -> None:
+    with deployment_with_default_timers("redis-7.0", node_config=APPEND_ONLY, quorum=3) as deployment:
+        a = deployment.nodes()[0]
+        fill_with_keys(deployment)
+        a.command("CONFIG", "SET", "rdbcompression", "no")
+        a.command("BGREWRITEAOF")
+        wait_for_aof_rewrites(deployment)
+        keys = keys_of(a)
+        deployment.sentinels[0].kill()
+        crash_and_load(deployment, a, 7)
+        with RunningModule("recover", **module_arguments(deployment, timeout=600)) as running:
+            for _restart in range(2):
+                wait_until_module_polls(deployment, running)
+                crash_and_load(deployment, a, 3)
+            wait_until_module_polls(deployment, running)
+            a.kill()
+            refused = running.result(60)
+        assert ("2 times during" in refused["msg"], "keep it stopped" in refused["remedy"]) == (True, True), refused
+        assert run_printed_recover(refused["remedy"])["outcome"] == "switched"
+        assert_fully_recovered(deployment, deployment.master(), keys)
+
+
 def test_recover_waits_for_master_that_loads_after_two_restarts() -> None:
     with deployment_with_default_timers("redis-7.0", node_config=APPEND_ONLY, **PATIENT) as deployment:
         a = deployment.nodes()[0]

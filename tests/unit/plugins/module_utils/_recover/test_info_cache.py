@@ -145,6 +145,40 @@ def test_recover_refuses_crash_loop_but_waits_out_one_restart(restarts_s, loadin
     assert [len(printed_commands(it)) for it in warnings] == [1] * (loading_s > model.timeout_s)
 
 
+def dying_master(deaths, behind_bytes=90):
+    """The master dies 3 s into each of its first starts, and is started again 5 s later. The next start loads."""
+    model = restarting_master(range(8, 8 * deaths + 1, 8), 5)
+    model.timeout_s = 120
+
+    def die():
+        model.kill(0, replicas_wait=True)
+        replica = model.node(1)
+        model.info_cache = reply_of(
+            run_id=model.node(0).run_id, master_replid=replica.replid, master_repl_offset=replica.offset + behind_bytes
+        )
+
+    model.events += [(model.time_s + 8 * it + 3, die) for it in range(deaths)]
+    return model
+
+
+def test_recover_gives_up_on_master_that_dies_in_its_third_start():
+    model = dying_master(20)
+    began_s, result = model.time_s, model.recover()
+    assert (result["error"], model.time_s - began_s < 24) == ("loss_not_accepted", True), result
+    assert ("2 times during this run" in result["msg"], "keep it stopped" in result["remedy"]) == (True, True)
+    model.events.clear()
+    assert model.recover(target=B, accept_loss=True, keep_diverged=True)["outcome"] == "switched"
+
+
+def test_master_that_keeps_dying_is_replaced_without_consent_if_a_replica_is_current():
+    assert dying_master(20, behind_bytes=0).recover()["outcome"] == "switched"
+
+
+def test_recover_waits_for_third_start_that_loads():
+    result = dying_master(2).recover()
+    assert (result["outcome"], result["error"], result["held"]) == ("unchanged", None, [])
+
+
 def test_replica_is_held_although_sentinel_remembers_an_append_only_file():
     """If it came from CONFIG SET, the master returns empty."""
     model, users = dead_master(ahead=90), []

@@ -53,6 +53,28 @@ def test_the_run_does_not_wait_for_sentinels_that_list_no_replica():
     assert promoted_after_s(model, nodes=NODES) == 0
 
 
+def in_tilt(kind=ErrorKind.REFUSED):
+    """The master and a Sentinel have died, and another Sentinel stays in TILT."""
+    model = just_died(5000)
+    model.error_kind = kind
+    model.sentinels[SENTINELS[2]].alive, model.sentinels[SENTINELS[1]].tilt = False, True
+    return model
+
+
+def test_recovery_promotes_after_time_for_a_restart_if_tilt_prevents_the_failover():
+    assert promoted_after_s(in_tilt()) == 30
+
+
+def test_recovery_gives_tilt_time_to_end_and_names_it_if_master_may_run():
+    model = in_tilt(ErrorKind.NO_CONTACT)
+    model.time_s += 10
+    assert model.recover(plan_only=True)["outcome"] == "planned"
+    began_s, result = model.time_s, model.recover()
+    assert (result["error"], round(model.time_s - began_s)) == ("master_heard", 70)
+    assert f"Sentinel {SENTINELS[1]} is in TILT" in result["msg"]
+    assert "longer timeout" not in result["msg"]
+
+
 def without_successor(missed_s=0, kind=ErrorKind.REFUSED):
     """The master has died, and no Sentinel lists a replica. The replicas may have lost their links earlier."""
     model = Model()

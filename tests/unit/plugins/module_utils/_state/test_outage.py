@@ -23,6 +23,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.lost_mast
     may_still_take_writes,
     why_replicas_may_be_older,
 )
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.markers import OVERRIDE_PRIORITY
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.outage import Step, assess_outage
 from unit.builders import (
     L0,
@@ -87,6 +88,14 @@ def remembering(seen, *infos, **fields):
     return replace(seen, info_cache=InfoCache(infos, **fields))
 
 
+def in_tilt(seen):
+    """The last Sentinel is in TILT, so it does not see the master down."""
+    view = seen.sentinels[-1]
+    tilted = replace(view, tilt=True, master=replace(view.master, flags=NOT_DOWN, down_for_ms=0))
+    return replace(seen, sentinels=(*seen.sentinels[:-1], tilted))
+
+
+RAISED = {"priority": OVERRIDE_PRIORITY + 100}
 DIED_LOADING = remembering(outage(replicas=[replica(closed_s=40)]), cached(replid="new", is_loading=True))
 TIMED_OUT = outage(replicas=[replica(closed_s=5, state="connecting")])
 UNDATED = {"run_id": "", "last_ping_sent_ms": 1000 * SILENT_S}
@@ -175,6 +184,10 @@ STEPS = {
     ),
     "no replica that Sentinel would promote": (outage(TIMEOUT, quorum=2, rows=(replica_entry(R, priority=0),)), REPAIR),
     "the Sentinels do not reach each other": (outage(TIMEOUT, quorum=2, view={"quorum_ok": False}), REPAIR),
+    "the quorum needs a Sentinel in TILT": (in_tilt(outage(quorum=2)), PROMOTE),
+    "TILT, and the master gives no answer": (in_tilt(outage(TIMEOUT, quorum=2)), REPAIR),
+    "only the majority needs a Sentinel in TILT": (in_tilt(outage(quorum=1)), WAIT),
+    "all but the one in TILT are overdue": (in_tilt(outage(quorum=1, entry={"down_for_ms": 10_000})), PROMOTE),
     "the Sentinels deny votes": (outage(TIMEOUT, quorum=2, view={"refused_voter": "peer"}), REPAIR),
 }
 
@@ -229,8 +242,9 @@ STUCK = {"address": GONE, "flags": frozenset({"master", "failover_in_progress"})
         (outage(), "the Sentinels that answer cannot elect a leader"),
         (outage(quorum=2, second=STUCK), "the Sentinels that answer cannot elect a leader"),
         (outage(quorum=2, rows=()), "it lists no replica that it would promote"),
+        (in_tilt(outage()), "the Sentinels that answer cannot elect a leader"),
     ],
-    ids=["no quorum", "the leader is stuck", "no replica"],
+    ids=["no quorum", "the leader is stuck", "no replica", "no quorum even after TILT"],
 )
 def test_outage_explains_why_sentinel_cannot_fail_over(seen, why):
     assert assess_outage(seen).why_not_replaced == f"Sentinel is not expected to replace the master: {why}"
@@ -401,6 +415,15 @@ ADVICE = {
     "Sentinel prefers the stale one": (
         outage(replicas=[replica(closed_s=30, link={"priority": 1}), replica(S)], quorum=2),
         f"Sentinel may promote a stale replica: {R} has lost the master",
+    ),
+    "a killed run has raised the priority of the current one": (
+        outage(replicas=[replica(closed_s=30), replica(S, link=RAISED)], quorum=2),
+        f"Sentinel may promote a stale replica: {R} has lost the master",
+    ),
+    "TILT": (in_tilt(outage(quorum=2)), f"Sentinel cannot replace the master while Sentinel {L2} is in TILT"),
+    "TILT may end, and no replica is current": (
+        in_tilt(outage(replicas=[replica(closed_s=30, info=APPEND_ONLY)], quorum=2)),
+        f"Hurry, because Sentinel may promote a replica. Start {OM} with {SAFELY}",
     ),
     "promoted by hand, the master may run": (outage(TIMEOUT, [master_node(R, link=PROMOTED)]), "Repair the network"),
 }
