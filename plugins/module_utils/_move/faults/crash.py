@@ -44,7 +44,7 @@ def make_leader_give_up(run: Run, plan: Plan, replica: Address, leader: Address,
         Whether the Sentinel has aborted the failover.
     """
     # The data come first: the leader may be slow, or may refuse the lower timeout.
-    _keep_data(run, plan.old_master)
+    keep_data(run, plan.old_master)
     fence_if_restarted(run, replica)
     if _is_promoted_with_everything(run, plan, replica):
         return False
@@ -99,11 +99,11 @@ def keep_data_if_crashed(run: Run, plan: Plan) -> bool:
     """
     ended = has_crashed(run, plan.replica_to_promote)
     if ended:
-        _keep_data(run, plan.old_master)
+        keep_data(run, plan.old_master)
     return ended
 
 
-def _keep_data(run: Run, old_master: Address) -> None:
+def keep_data(run: Run, old_master: Address) -> None:
     """Protect the demoted master's data by making it a replica of itself.
 
     It then stays a replica, but cannot resync from a crashed node that restarts empty.
@@ -151,7 +151,7 @@ def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> N
     new = replications(run, (master,), FAST_ANSWER_S)[master]
     if isinstance(new, Replication) and new.holds(final):
         return
-    _keep_data(run, old_master)
+    keep_data(run, old_master)
     old = replications(run, (old_master,), FAST_ANSWER_S)[old_master]
     if isinstance(old, Replication) and not old.holds(final):
         return

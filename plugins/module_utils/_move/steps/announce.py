@@ -10,11 +10,13 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Any
 
+from ..._client.error_translation import ClosedError
 from ..._client.pool import Message
 from ..._model.address import Address
-from ..._model.errors import ServerError
+from ..._model.errors import ErrorKind, LinkError, ServerError
 from ..._model.hello import LATEST_HELLO_MS, Routes, epoch_of, routes_to
 from ..._model.replies import parse_info, parse_master_entry
 from ..._model.steps import ANNOUNCE
@@ -30,6 +32,7 @@ from ..commands.hello import (
     reserve_epoch,
 )
 from ..context import Run
+from ..faults.crash import keep_data
 from ..queries.nodes import FAST_ANSWER_S, role
 from ..queries.old_master import require_replica
 from ..queries.sentinels import leader_events, poll_and_query, poll_messages, poll_sentinels
@@ -61,14 +64,33 @@ def check_during_trigger(run: Run, plan: Plan, leader: Address, checks: TriggerC
 
     This runs while ``SENTINEL FAILOVER`` is in flight, and stores its findings in ``checks``. A distant host also
     reserves its spare epoch now, because it has no time for another round trip before the hello.
+
+    At the first sign of a crash, the old master is stopped from syncing with the replica. The leader may promote that
+    node even if it comes back empty, and at a distance a new connection would prove the crash too late. After a false
+    alarm, the step ``settle`` repoints the old master.
     """
     replica = plan.replica_to_promote
     if run.spare_epoch is None:
         messages = poll_messages(run, (address for address in run.sentinels if address != leader))
     else:
         messages = reservations(run, other_sentinels(routes_to(run.snapshot, replica, leader), leader), run.spare_epoch)
-    checks.poll, answers = poll_and_query(run, messages, {replica: _run_id_question(run, replica)})
+    question = _run_id_question(run, replica)
+    checks.poll, answers = poll_and_query(run, messages, {replica: replace(question, once=True)})
+    if _suggests_crash(run, replica, answers[replica]):
+        # At the same time, because after a false alarm the hello may still be in time.
+        calls: dict[Address, Callable[[], str | None]] = {
+            plan.old_master: partial(keep_data, run, plan.old_master),
+            replica: lambda: question.answer(question.send()),
+        }
+        answers = run.pool.gather(calls, lambda node: calls[node]())
     checks.ineligible = _why_ineligible(run, replica, answers[replica])
+
+
+def _suggests_crash(run: Run, replica: Address, run_id: str | ServerError | None) -> bool:
+    """Return whether the replica has closed or refused the connection, or has restarted. A timeout does not count."""
+    if isinstance(run_id, LinkError):
+        return isinstance(run_id, ClosedError) or run_id.kind == ErrorKind.REFUSED
+    return not isinstance(run_id, ServerError) and run_id != run.run_id_of(replica)
 
 
 def _run_id_question(run: Run, replica: Address) -> Message[str | None]:

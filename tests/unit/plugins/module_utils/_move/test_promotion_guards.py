@@ -13,8 +13,15 @@ from dataclasses import replace
 from unittest.mock import MagicMock, Mock
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.error_translation import ClosedError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import Message
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import FailoverError, failure
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import (
+    ErrorKind,
+    FailoverError,
+    LinkError,
+    ReplyError,
+    failure,
+)
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.strategy import PromotedBy, Strategy
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.faults import crash
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.steps import announce
@@ -164,6 +171,25 @@ def test_refused_connection_proves_a_crash_only_if_every_sentinel_agrees(run, an
     run.polling_loop.return_value = [Mock() for _poll in polls]
     run.clock.now_s.side_effect = range(100)
     assert crash.has_certainly_crashed(run, PLAN) is expected
+
+
+@table(
+    "reply, is_detached",
+    {
+        "the same process": ("known", False),
+        "another process": ("new", True),
+        "closed": (ClosedError(str(R), "closed", True), True),
+        "refused": (LinkError(str(R), "refused", False, ErrorKind.REFUSED), True),
+        "a timeout": (LinkError(str(R), "late", True, ErrorKind.NO_REPLY), False),
+        "an error reply": (ReplyError(str(R), "BUSY", "a script"), False),
+    },
+)
+def test_old_master_is_detached_at_the_first_sign_of_a_crash_during_the_trigger(run, answer, reply, is_detached):
+    answer(announce, poll_messages={}, poll_and_query=(POLL, {R: reply}), keep_data=None)
+    run.spare_epoch, run.run_id_of.return_value = None, "known"
+    run.pool.gather = lambda nodes, ask: {OM: ask(OM), R: reply}
+    announce.check_during_trigger(run, PLAN, L0, announce.TriggerChecks(POLL))
+    assert announce.keep_data.called is is_detached
 
 
 @table(

@@ -365,6 +365,38 @@ def test_a_replica_that_came_back_as_an_empty_master_is_not_taken_for_promoted()
     assert world.lost() == 0
 
 
+@pytest.mark.parametrize("replicas", [(R,), (R, S)], ids=["one replica", "two replicas"])
+@pytest.mark.parametrize("down_s", [0.0, 0.03, 0.08])
+def test_far_run_keeps_the_data_if_target_comes_back_empty_during_the_trigger(
+    down_s: float, replicas: tuple[Address, ...]
+) -> None:
+    """The leader promotes the empty node, and each question of the run takes 40 ms."""
+    world = World(replicas=replicas, proxy=False)
+    world.distance_s = dict.fromkeys((*world.nodes, *world.sentinels), 0.04)
+
+    def die() -> None:
+        world.nodes[R].alive = False
+        world.kill_clients(world.nodes[R])
+        world.at(world.now_s + down_s, lambda: world.restart(world.nodes[R], OM, NOTHING))
+
+    world.faults.append(Fault("run", TRIGGER, action=die))
+    result = run(world, target=R)
+    assert (result["outcome"], masters(world)) == ("aborted", [OM]), result
+    assert held_by_the_master(world)["history-0"] == world.acknowledged["history-0"]
+
+
+@pytest.mark.parametrize(("closes", "promotion"), [(1, "program"), (2, "sentinel")])
+def test_old_master_follows_target_that_only_closed_its_connection_during_the_trigger(
+    closes: int, promotion: str
+) -> None:
+    world = World()
+    close = Fault("lose_before", "INFO server", R, times=closes)
+    world.faults.append(Fault("run", TRIGGER, action=lambda: world.faults.append(close)))
+    result = run(world, target=R)
+    assert (result["outcome"], result["lossless"], result["promotion"]) == ("switched", True, promotion)
+    assert (world.nodes[OM].master, world.nodes[OM].rewritten_master, world.nodes[R].sync_full) == (R, R, 0)
+
+
 def test_loss_through_chained_resync_from_empty_target_is_never_reported_as_lossless() -> None:
     def restarted(promotion: str, after_s: float) -> tuple[int, bool]:
         world = World()
