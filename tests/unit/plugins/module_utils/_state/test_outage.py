@@ -421,6 +421,7 @@ ADVICE = {
         f"Sentinel may promote a stale replica: {R} has lost the master",
     ),
     "TILT": (in_tilt(outage(quorum=2)), f"Sentinel cannot replace the master while Sentinel {L2} is in TILT"),
+    "in TILT, only the closed port shows it": (in_tilt(outage(quorum=2)), "clock jump. Rule out a firewall"),
     "TILT may end, and no replica is current": (
         in_tilt(outage(replicas=[replica(closed_s=30, info=APPEND_ONLY)], quorum=2)),
         f"Hurry, because Sentinel may promote a replica. Start {OM} with {SAFELY}",
