@@ -170,8 +170,16 @@ def test_recover_gives_up_on_master_that_dies_in_its_third_start():
     assert model.recover(target=B, accept_loss=True, keep_diverged=True)["outcome"] == "switched"
 
 
-def test_master_that_keeps_dying_is_replaced_without_consent_if_a_replica_is_current():
-    assert dying_master(20, behind_bytes=0).recover()["outcome"] == "switched"
+@pytest.mark.parametrize(
+    ("behind_bytes", "options"), [(0, {}), (90, {"accept_loss": True})], ids=["a current replica", "consent"]
+)
+def test_master_that_dies_in_its_third_start_is_replaced_if_the_outage_rule_allows_it(behind_bytes, options):
+    model = dying_master(3, behind_bytes)
+    # Only the last death lasts: the run sees the first two as restarts.
+    model.events = [(model.time_s + it, lambda: model.start(0, True, "append-only", 600)) for it in (1, 2)] + [
+        (model.time_s + 3, model.events[-1][1])
+    ]
+    assert model.recover(**options)["outcome"] == "switched"
 
 
 def test_recover_waits_for_third_start_that_loads():
