@@ -153,7 +153,9 @@ def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> N
         return
     keep_data(run, old_master)
     old = replications(run, (old_master,), FAST_ANSWER_S)[old_master]
-    if isinstance(old, Replication) and not old.holds(final):
+    # A resumed run may have read ``final`` after that resync, which gives the old master the new one's replication id.
+    new_replid = new.replid if isinstance(new, Replication) else None
+    if isinstance(old, Replication) and (not old.holds(final) or old.replid == new_replid):
         return
     kept = isinstance(old, Replication) and run.same_now(old.master, old_master)
     state = (
@@ -185,6 +187,11 @@ def demote_if_restarted(run: Run, replica: Address, master: Address) -> None:
 def stays_demoted(run: Run, replica: Address) -> bool:
     """Return whether this run has demoted ``replica`` after a restart, and does not see it as a master again."""
     return any(run.same_now(replica, it) for it in run.demoted_after_restart) and role(run, replica) != "master"
+
+
+def has_restarted_as_master(run: Run, plan: Plan) -> bool:
+    """Return whether the replica to promote has crashed and is now a master. The old master then stops syncing."""
+    return role(run, plan.replica_to_promote) == "master" and has_certainly_crashed(run, plan)
 
 
 def has_certainly_crashed(run: Run, plan: Plan) -> bool:

@@ -27,7 +27,7 @@ from ..commands.hello import other_sentinels
 from ..commands.make_master import make_master
 from ..context import Run
 from ..faults.announced_not_promoted import withdraw_demoted
-from ..faults.crash import demote_if_restarted, has_certainly_crashed, stays_demoted
+from ..faults.crash import demote_if_restarted, has_certainly_crashed, has_restarted_as_master, stays_demoted
 from ..faults.nobody_promotes import has_lost_data, roll_back_if_safe
 from ..faults.restart_fence import restart_fences_lifted_afterwards
 from ..queries.crashes import has_crashed, has_restarted
@@ -179,10 +179,16 @@ def recover_from_failed_promotion(
     """
     run.pool.release_events()
     was_master = demotion is not None and demotion.candidate_is_master
-    dead = plan.strategy == Strategy.FENCED and (bool(triggered) or was_master) and has_certainly_crashed(run, plan)
-    if demotion is not None and has_lost_data(run, plan, demotion):
-        return _promote_another_replica(run, plan, demotion)
-    raise roll_back_if_safe(run, plan, triggered, was_master and not dead, dead)
+    is_fenced = plan.strategy == Strategy.FENCED
+    dead = is_fenced and (bool(triggered) or was_master) and has_certainly_crashed(run, plan)
+    while True:
+        if demotion is not None and has_lost_data(run, plan, demotion):
+            return _promote_another_replica(run, plan, demotion)
+        error = roll_back_if_safe(run, plan, triggered, was_master and not dead, dead)
+        # A replica whose file names no master looks promoted after a restart. That must not prevent the rollback.
+        if dead or not is_fenced or error.code != "promotion_in_doubt" or not has_restarted_as_master(run, plan):
+            raise error
+        dead = True
 
 
 def _promote_another_replica(run: Run, plan: Plan, demotion: Demotion) -> Promotion:

@@ -699,3 +699,38 @@ def test_target_crash_after_promotion_by_sentinel_is_reported_as_possible_loss(
     assert (world.lost() > 0) is was_master
     assert result["lossless"] is (False if was_master else None)
     assert ("may be lost" in result["msg"]) is was_master
+
+
+@pytest.mark.parametrize("promotion", ["auto", "sentinel"])
+@pytest.mark.parametrize("replicas", [(R,), (R, S)], ids=["one replica", "two replicas"])
+def test_run_rolls_back_if_every_sentinel_refuses_and_target_came_back_as_an_empty_master(
+    replicas: tuple[Address, ...], promotion: str
+) -> None:
+    """A read-only file without replicaof makes it a master, although nobody has promoted it."""
+    world = World(replicas=replicas, proxy=False)
+
+    def restart() -> None:
+        world.restart(world.nodes[R], None, NOTHING)
+        # A real replica takes up to a second to connect again.
+        world.nodes[OM].stuck = True
+
+    world.faults.append(Fault("run", f"REPLICAOF {R.host}", OM, action=lambda: world.at(world.now_s + 0.0003, restart)))
+    world.faults.append(Fault("refuse", TRIGGER, times=9, error="NOGOODSLAVE No suitable replica to promote"))
+    result = run(world, target=R, promotion=promotion)
+    assert (result["outcome"], result["lossless"], masters(world)) == ("aborted", False, [OM]), result
+    assert_never_split(world)
+    assert held_by_the_master(world)["history-0"] == world.acknowledged["history-0"]
+
+
+def test_rerun_does_not_claim_that_the_old_master_has_its_data_after_it_has_resynced() -> None:
+    world = World(replicas=(R,), proxy=False)
+    world.faults.append(Fault("kill_before", TRIGGER))
+    killed(world, target=R)
+    world.faults.clear()
+    world.restart(world.nodes[R], None, NOTHING)
+    world.distance_s = dict.fromkeys((*world.nodes, *world.sentinels), 0.1)
+    result = run(world, target=R)
+    assert "history-0" not in dict(world.nodes[OM].data)
+    assert (result["error"], result["lossless"]) == ("new_master_restarted", False)
+    assert "still has its data" not in result["msg"]
+    assert "backup" in result["remedy"]
