@@ -81,7 +81,7 @@ def not_saved_warning(errors: Mapping[Address, str]) -> str:
     """Return the warning for nodes that have refused ``CONFIG REWRITE`` in a run that succeeds all the same."""
     return warning(
         f"{roles_not_saved(errors)}. A replica whose file has no replicaof then starts as a second master, and writes"
-        " that reach it are lost.",
+        " that reach it are lost. If the master's file has one, writes fail after its restart until Sentinel fails over.",
         "If the files are read-only on purpose, rewrite_config=false turns this warning off.",
     )
 

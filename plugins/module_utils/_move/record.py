@@ -323,7 +323,9 @@ class Record:
         return not self.has_rewritten and are_read_only(self.unwritable.values())
 
     def accept_read_only_files(self) -> None:
-        """Turn the refused rewrites into one warning. Such a deployment is built that way, and nothing is left to do."""
+        """If all files are read-only, turn the refused rewrites into one warning: the deployment is built that way."""
+        if not self.has_only_read_only_files:
+            return
         self.note(not_saved_warning(self.unwritable))
         for address in self.unwritable:
             self._done("save", address)

@@ -108,8 +108,7 @@ def _outcome(run: Run) -> dict[str, Any]:
         return result_of_error(
             run, failure("new_master_restarted_and_copied", record.lossless_reason, master=record.new_master)
         )
-    if record.has_only_read_only_files:
-        record.accept_read_only_files()
+    record.accept_read_only_files()
     misplaced = _why_misplaced(run)
     if misplaced or record.left:
         left = "; left to do: " + "; ".join(record.left_summary) if record.left else ""
@@ -188,6 +187,7 @@ def _result(run: Run, outcome: Outcome, changed: bool) -> dict[str, Any]:
 
 
 def result_of_error(run: Run, error: FailoverError) -> dict[str, Any]:
+    run.record.accept_read_only_files()
     if not run.record.moved and any(run.same_now(run.record.new_master, it) for it in run.demoted_after_restart):
         run.record.master_is(None)
     # In a failback, the old master would first copy a new one that has restarted.

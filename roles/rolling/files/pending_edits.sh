@@ -24,9 +24,11 @@ is_rewritten() { [ -e "$copy" ] && ! cmp -s "$file" "$copy" && grep -aq '^dir "'
 is_copy_current() { is_rewritten && [ $(($(date -r "$file" +%s) - $(stat -c %Z "$copy"))) -le "$MOVE_S" ]; }
 
 # If the node runs in a container, its PID and path may name another process and file on the host.
+is_here() { grep -aqE 'redis|valkey' "/proc/$pid/cmdline" 2>/dev/null && [ -f "$file" ]; }
+
 # Only root can give a copy another owner.
 is_reachable() {
-    grep -aqE 'redis|valkey' "/proc/$pid/cmdline" 2>/dev/null && [ -f "$file" ] && [ -r "$file" ] && [ -w "${file%/*}/" ] &&
+    is_here && [ -r "$file" ] && [ -w "${file%/*}/" ] &&
         { [ "$(id -u)" = 0 ] || [ "$(id -u)" = "$(stat -L -c %u "$file")" ]; } && [ -z "$(lines 'sentinel[[:space:]]+monitor' "$file")" ]
 }
 
@@ -62,9 +64,9 @@ overridden() {
 }
 
 look() {
+    if is_here && is_read_only; then echo "read_only $file"; fi
     is_reachable || { echo "unreachable $file" && return; }
     if [ -e "$copy" ] || [ -e "$earlier" ]; then echo "copied $file"; fi
-    if is_read_only; then echo "read_only $file"; fi
     if is_copy_current; then kept=$copy; else kept=$file; fi
     echo "kept $({ settings <"$kept" && included "$kept"; } | cksum | cut -d' ' -f1) $file"
     for name in $(overridden "$kept"); do echo "overridden $name $file"; done

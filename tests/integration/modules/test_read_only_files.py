@@ -108,6 +108,6 @@ def test_rolling_maintenance_writes_no_role_into_a_file_that_the_node_cannot_cha
             subprocess.check_output([*script, action, node.config_path, str(node.pid), "192.0.2.22 6379"], text=True)
             for action in ("look", "copy", "put_back")
         ]
-        assert said[0].split()[0] in ("read_only", "unreachable")
+        assert said[0].startswith(f"read_only {node.config_path}\n")
         assert node.config_path.read_text() == before
         assert list(node.config_path.parent.iterdir()) == [node.config_path]

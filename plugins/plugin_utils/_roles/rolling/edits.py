@@ -132,8 +132,8 @@ def _findings(answer: Answer) -> Iterator[str]:
                 f"which an earlier CONFIG REWRITE has saved at the end of {file}. "
                 "Delete the lines for these settings from the end of that file."
             )
-    if answer.failure or answer.files("unreachable"):
-        files = answer.files("unreachable")
+    files = [file for file in answer.files("unreachable") if file not in read_only]
+    if answer.failure or files:
         why = answer.failure or f"{', '.join(files)} may be in a container, missing, another user's, or not writable"
         yield f"cannot keep pending edits of its configuration, so a switchover may erase them: {why}"
 

@@ -172,3 +172,13 @@ def test_remedy_names_node_whose_config_rewrite_got_no_reply() -> None:
     result = run(world, target=R)
     assert result["error"] == "left_to_do"
     assert result["remedy"].endswith(f"Send CONFIG REWRITE to {R}. {IF_LOADMODULE}.")
+
+
+def test_remedy_of_an_aborted_run_is_not_about_read_only_files() -> None:
+    world = World(1)
+    for node in world.nodes.values():
+        node.rewrite_error = DENIED
+    world.faults.append(Fault("refuse", "SENTINEL FAILOVER mymaster", times=9, error="NOGOODSLAVE No suitable replica"))
+    result = run(world, target=R)
+    assert (result["outcome"], "CONFIG REWRITE" in result["remedy"]) == ("aborted", False)
+    assert sum(it.startswith("warning: CONFIG REWRITE failed") for it in result["notes"]) == 1

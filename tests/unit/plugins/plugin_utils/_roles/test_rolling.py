@@ -1154,8 +1154,9 @@ def answer(host: str, stdout: str = "", **more: Any) -> dict[str, Any]:
     return {"item": {"host": host}, "rc": 0, "stdout": stdout, **more}
 
 
-def test_plan_names_files_that_the_server_may_not_replace() -> None:
-    found = plan(asked(with_files(), answers=[answer("redis-1", "read_only /a\nkept 1 /a\n")]))
+@pytest.mark.parametrize("access", ["kept 1", "unreachable"])
+def test_plan_names_files_that_the_server_may_not_replace(access: str) -> None:
+    found = plan(asked(with_files(), answers=[answer("redis-1", f"read_only /a\n{access} /a\n")]))
     assert [line for line in found["lines"] if "/a" in line] == [
         "redis-1: the server may not replace /a, so it restarts with the role that is written there"
     ]
