@@ -193,7 +193,7 @@ def _plan_to_stay(
         raise refuse([expected_mismatch(f"the master is {old_master}", request.expected_master)])
     _require_known_hosts(snapshot, request)
     if request.avoid and not snapshot.on_host(old_master, request.avoid):
-        note = _explain_not_avoided(request, old_master)
+        note = _explain_not_avoided(snapshot, request, old_master)
         return Plan(Action.NOTHING, old_master, repairs=repairs, notes=(*notes, note))
     fenced_master = any(snapshot.same(repair.address, old_master) and is_fence(repair) for repair in repairs)
     unasked = request.target is None and not request.avoid and request.expected_master is None
@@ -224,7 +224,7 @@ def _explain_repairs(snapshot: Snapshot, repairs: list[Repair]) -> str:
     )
 
 
-def _explain_not_avoided(request: Request, master: Address) -> str:
+def _explain_not_avoided(snapshot: Snapshot, request: Request, master: Address) -> str:
     """Return the message that no switchover is needed, because ``master`` is on none of the ``avoid`` hosts.
 
     The message is a warning if the user also set ``target``, since that node is not promoted.
@@ -232,7 +232,12 @@ def _explain_not_avoided(request: Request, master: Address) -> str:
     note = f"the master {master} is on none of the hosts to avoid"
     if request.target is None or request.in_drain:
         return note
-    return warning(f"{note}, so it was not moved to the target {request.target}. To move it anyway, leave out avoid.")
+    remedy = "To move it anyway, leave out avoid."
+    if snapshot.on_host(request.target, request.avoid):
+        remedy = (
+            "That target is on a host to avoid, so this run is refused once it is the master: leave out the target."
+        )
+    return warning(f"{note}, so it was not moved to the target {request.target}.", remedy)
 
 
 def _require_master_role(snapshot: Snapshot, named: Address, may_load: bool = True) -> None:

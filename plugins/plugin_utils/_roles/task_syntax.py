@@ -24,6 +24,7 @@ from ansible.playbook.task import Task
 from ansible.playbook.task_include import TaskInclude
 
 _SECTIONS = ("block", "rescue", "always")
+_SOURCE_FOLDERS = {"template": "templates", "copy": "files"}
 
 
 class Fault(NamedTuple):
@@ -105,6 +106,16 @@ class TaskReader:
                 yield fault._replace(is_reached=fault.is_reached and action == "import_tasks")
         else:
             yield from self._in_module_task(files[-1], task, str(full_name))
+            if action in _SOURCE_FOLDERS and not arguments.get("remote_src"):
+                yield from self._missing_source(files, str(arguments.get("src") or ""), _SOURCE_FOLDERS[action])
+
+    def _missing_source(self, files: Sequence[str], name: str, below: str) -> Iterator[Fault]:
+        if name and "{" not in name and not any(map(os.path.exists, self._places(files, name, below))):
+            yield Fault(f"{files[-1]} needs {name}, which was not found", "Correct that path", True, False)
+
+    def _places(self, files: Sequence[str], name: str, below: str) -> list[str]:
+        folders = [*map(os.path.dirname, files), *self._folders]
+        return [os.path.join(it, folder, os.path.expanduser(name)) for it in folders for folder in ("", below)]
 
     def _in_module_task(self, path: str, task: dict[str, Any], module: str) -> Iterator[Fault]:
         try:
@@ -120,9 +131,7 @@ class TaskReader:
     def _in_named(self, files: Sequence[str], name: str) -> Iterator[Fault]:
         if "{" in name:
             return
-        folders = [*map(os.path.dirname, files), *self._folders]
-        places = (os.path.join(it, below, os.path.expanduser(name)) for it in folders for below in ("", "tasks"))
-        found = {os.path.realpath(place) for place in places if os.path.isfile(place)}
+        found = {os.path.realpath(place) for place in self._places(files, name, "tasks") if os.path.isfile(place)}
         if not found:
             # Ansible may know of further folders.
             yield Fault(f"{files[-1]} includes {name}, which was not found", "Correct that path", is_reached=False)

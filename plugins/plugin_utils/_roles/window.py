@@ -182,7 +182,8 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
         _reason(window) if _was_turned_down(window, own) else window.planned_loss,
         window.summary or _hosts(window),
         _count(moves, window) if moves or not window.failure or window.is_open_ended else _reason(window),
-        *cost(moves, window.is_open_ended or bool(second_masters)),
+        # The maintenance of a host that has failed may have cost writes, of which no switchover knows.
+        *cost(moves, window.is_open_ended or bool(second_masters or (window.failure and _hosts(window)))),
         window.postscript,
         *(f"Note: {note.removesuffix('.')}." for note in window.notes),
     )

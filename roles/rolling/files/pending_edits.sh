@@ -120,6 +120,7 @@ put_back() {
 # Without a path, any Python that Ansible may discover will do.
 ask_python() {
     echo "host seen yes"
+    for address in $(hostname -I 2>/dev/null); do echo "host address $address"; done
     for python in ${1:-python3 python /usr/libexec/platform-python /usr/bin/python3.* /usr/local/bin/python3*}; do
         if command -v "$python" >/dev/null; then return; fi
     done
@@ -143,7 +144,11 @@ ask_service() {
 
 ask_package() {
     if [ -s /var/lib/dpkg/status ]; then
-        dpkg-query -W -f '${Status}' -- "$1" 2>/dev/null | grep -q ' installed$' || echo "host no_package $1"
+        case $(dpkg-query -W -f '${Status}' -- "$1" 2>/dev/null) in
+            hold*) echo "host held $1" ;;
+            *' installed') ;;
+            *) if apt-cache show -- "$1" >/dev/null 2>&1; then echo "host no_package $1"; else echo "host unlisted $1"; fi ;;
+        esac
     elif command -v rpm >/dev/null; then
         rpm -q --quiet --whatprovides -- "$1" || echo "host no_package $1"
     fi

@@ -77,7 +77,7 @@ def test_rolling_maintenance_that_is_cut_short_shows_commands_that_work(site):
     for output in (lost, rejected, interrupted):
         summary = output.partition(CUT_SHORT)[2]
         assert MOVED in summary, output
-        assert "0 of 1 hosts are done. 1 move. No acknowledged write was lost." in summary
+        assert "0 of 1 hosts are done. 1 move. No acknowledged write was lost in the switchovers" in summary
         assert printed("outcome", summary) == "stopped at redis-1"
         assert sites.PASSWORD not in output
 

@@ -15,10 +15,11 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from ....module_utils._model.abridged import abridged
+from ..._common.host_match import host_part
 from ..._common.text import clean
 from ..._records.parser import Names
 from .edits import Answer
-from .order import MasterGroup, RefusalError
+from .order import MasterGroup, Node, RefusalError, Sentinel
 
 _NODE_SERVICE, _SENTINEL_SERVICE = _DEFAULT_SERVICES = ("redis-server", "redis-sentinel")
 _USUAL_SERVICES = ("redis-server", "redis", "valkey-server", "valkey", "redis-sentinel", "valkey-sentinel")
@@ -101,7 +102,8 @@ def judge_hosts(
         if answer := by_host.get(host) or by_host.get(""):
             skipped[host] = _needless_services(own, answer, groups, host)
             is_certain = own.is_delegable and not own.has_before_tasks
-            seen = [_login_finding(own, answer)] if not answer.facts("seen") else _lacks(own, answer, skipped[host])
+            seen = [_login_finding(own, answer)] if not answer.facts("seen") else _other_machine(own, answer, groups)
+            seen = seen or list(_lacks(own, answer, skipped[host]))
             findings += [Finding(it.text, it.is_sure and is_certain) for it in seen]
         for finding in findings:
             hosts_by_finding.setdefault(finding, []).append(host)
@@ -147,6 +149,28 @@ def _login_finding(own: HostSettings, answer: Answer) -> Finding:
     return Finding(f"{needs}, but a command with become has failed ({why}). Check sudo, or add --ask-become-pass.")
 
 
+def _other_machine(own: HostSettings, answer: Answer, groups: Sequence[MasterGroup]) -> list[Finding]:
+    """Report a login that ends on a machine with the address of another host's node, and of none of the host's servers.
+
+    Its maintenance would hit servers that nothing has prepared. Behind NAT no address matches, which proves nothing.
+    """
+
+    def is_there(server: Node | Sentinel) -> bool:
+        return host_part(server.address) in answer.facts("address")
+
+    nodes = [node for group in groups for node in group.nodes if node.host and is_there(node)]
+    hosts = {it.host for it in nodes} | {it.host for group in groups for it in group.sentinels if is_there(it)}
+    if not nodes or answer.item.host in hosts:
+        return []
+    masters = [node for node in nodes if any(node.address == group.master for group in groups)]
+    found = (masters or nodes)[0]
+    text = (
+        f"Ansible's login ends on the machine of the {'master' if masters else 'replica'} {found.address}, which belongs"
+        f" to {found.host}. Correct ansible_host, redis_ha_address or your SSH configuration."
+    )
+    return [Finding(text, own.needs_host and bool(masters))]
+
+
 def _lacks(own: HostSettings, answer: Answer, skipped: Sequence[str]) -> Iterator[Finding]:
     if answer.facts("no_python"):
         yield Finding(
@@ -161,6 +185,15 @@ def _lacks(own: HostSettings, answer: Answer, skipped: Sequence[str]) -> Iterato
             f"upgrade will install what is not installed now: {', '.join(absent)}. "
             "If you do not want that, set rolling_packages for the host."
         )
+    if unlisted := answer.facts("unlisted"):
+        yield Finding(
+            f"upgrade may fail, because apt's current lists have no package {' or '.join(unlisted)}. "
+            "Check rolling_packages."
+        )
+    if held := answer.facts("held"):
+        yield Finding(
+            f"upgrade fails if there is a newer version of a held package: {', '.join(held)}. Run apt-mark unhold first."
+        )
     if own.maintenance == "reboot" and own.connection.endswith("local"):
         yield Finding("reboot fails, because the connection is local. Log in by SSH, or use your own tasks.")
     disabled = [name for name in answer.facts("disabled") if name not in answer.facts("stopped")]
@@ -173,7 +206,8 @@ def _service_findings(own: HostSettings, answer: Answer, skipped: Sequence[str])
     remedy = "Set rolling_services to the services of that host"
     remedy += f", which has {' and '.join(present)}." if present else ", or use your own tasks."
     # The warning about a package covers the service of its name.
-    if missing := [it for it in _missing_services(own, answer) if it not in (*skipped, *answer.facts("no_package"))]:
+    packages = [*answer.facts("no_package"), *answer.facts("unlisted")]
+    if missing := [it for it in _missing_services(own, answer) if it not in (*skipped, *packages)]:
         unless = " unless the upgrade installs it" * (own.maintenance == "upgrade")
         yield Finding(f"there is no service {' or '.join(missing)} to restart{unless}. {remedy}", not unless)
     elif own.restarts and not (present or answer.facts("systemd")):

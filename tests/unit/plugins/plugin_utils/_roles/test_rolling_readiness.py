@@ -23,6 +23,10 @@ def has(*services: str, more: str = "", manager: str = "host systemd yes\n") -> 
     return {"stdout": f"host seen yes\n{manager}" + "".join(f"host service {it}\r\n" for it in services) + more}
 
 
+def on(*numbers: int) -> dict[str, Any]:
+    return has(*DEFAULTS, more="".join(f"host address 192.0.2.{it}\n" for it in numbers))
+
+
 def planned(host: str, own: dict[str, Any], seen: dict[str, Any], **more: Any) -> dict[str, Any]:
     usual = {"maintenance": "restart", "services": DEFAULTS, "packages": DEFAULTS, "is_delegable": True}
     given = {"settings": {host: usual | own}, "answers": [answer(host, **seen)], **more}
@@ -45,6 +49,15 @@ CASES: dict[str, tuple[str, dict[str, Any], dict[str, Any], str, str]] = {
         "warnings",
         "upgrade will install what is not installed now: redis-sentinel.",
     ),
+    "a mistyped package": (NODE, UPGRADE, has(*DEFAULTS, more="host unlisted rdis"), "warnings", "no package rdis."),
+    "a held package": (NODE, UPGRADE, has(*DEFAULTS, more="host held redis"), "warnings", "held package: redis."),
+    "the master's machine": (BOTH, {}, on(1), "refusal", "master 192.0.2.1:6379, which belongs to redis-1."),
+    "the master's machine for own tasks": (BOTH, {"maintenance": "/a.yml"}, on(1), "warnings", "of the master"),
+    "a replica's machine": (BOTH, {}, on(2), "warnings", "replica 192.0.2.2:6379, which belongs to redis-2."),
+    "its own machine": (BOTH, {}, on(3), "", ""),
+    "a machine that it shares": (BOTH, {}, on(1, 3), "", ""),
+    "a machine that its Sentinel shares": (SENTINEL, {}, on(1, 4), "", ""),
+    "a machine behind NAT": (BOTH, {}, on(99), "", ""),
     "no packages": (BOTH, UPGRADE | {"packages": []}, has(*DEFAULTS), "warnings", "rolling_packages is empty"),
     "a stopped service": (BOTH, {}, has(*DEFAULTS, more="host stopped redis-server"), "warnings", "will start"),
     "no start at boot": (NODE, REBOOT, has("redis", more="host disabled redis"), "warnings", "redis may not start"),

@@ -43,6 +43,13 @@ FILES = {
     "a broken import": ("- {import_tasks: broken.yml, when: false}", "rejected", "broken.yml is a playbook"),
     "a broken include": ("- {include_tasks: {file: broken.yml}, when: false}", "warnings", "broken.yml is a playbook"),
     "a missing include": ("- include_tasks: later.yml", "warnings", "later.yml, which was not found"),
+    "a missing template": ("- template: {src: redis.j2, dest: /a}", "warnings", "needs redis.j2, which was not found"),
+    "a missing file to copy": ("- copy: src=redis.conf dest=/a", "warnings", "needs redis.conf, which was not found"),
+    "sources": (
+        "- template: {src: good.yml}\n- copy: {src: '{{ a }}'}\n- copy: {src: /a, remote_src: true}\n- copy: {content: a}",
+        "",
+        "",
+    ),
     "a module of a role": ("- import_role: {name: own}\n- own_module:", "warnings", "own_module"),
     "a templated include": ("- include_tasks: '{{ kind }}.yml'\n- import_tasks: '{{ kind }}.yml'", "", ""),
     "a file that includes itself": ("- {include_tasks: work.yml, when: again}", "", ""),
