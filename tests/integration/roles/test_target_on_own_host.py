@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import pytest
 
+from lab import Deployment
+from lab.runners.modules import run_module
 from lab.sites.user_plays import LEAVE, play, role_task
 
 pytestmark = pytest.mark.timeout(900)
@@ -38,3 +40,15 @@ def test_target_that_is_the_master_is_accepted_unless_its_host_is_to_go_down(own
     )
     assert (ended.status, ended.moves) == (0, 0)
     assert ended.went_on == {"east1": "slave", "east3": "slave", "east2": "master"}
+
+
+def test_target_on_an_avoided_host_gets_a_warning_whose_remedy_ends_it():
+    with Deployment(host=("127.0.0.2", "127.0.0.3", "127.0.0.4")) as deployment:
+        target = deployment.replicas()[0]
+        asked = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", "avoid": [target.host]}
+        warned, followed = (run_module("failover", **asked, **more) for more in ({"target": target.address}, {}))
+    assert (warned["outcome"], followed["outcome"]) == ("unchanged", "unchanged")
+    assert [any("leave out the target" in it for it in result["notes"]) for result in (warned, followed)] == [
+        True,
+        False,
+    ]
