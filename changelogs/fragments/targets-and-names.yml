@@ -1,3 +1,6 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
 ---
 breaking_changes:
   - failover, drain - a target on a host to avoid or drain is refused with ``target_avoided`` even if it is already the
