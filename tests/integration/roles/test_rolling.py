@@ -294,7 +294,7 @@ def test_rolling_maintenance_refuses_unreadable_state_file(
     # The role keeps the refusal for its report, and then fails with it.
     assert run.failures[1:] == [
         "The state file exists and cannot be read, so the finished hosts are not known. Run as the user who owns it, or name another file. "
-        "Nothing was done."
+        f"The state file is {tmp_path}. Nothing was done."
     ]
 
 
