@@ -27,7 +27,7 @@ additional_build_steps:
   prepend_galaxy:
     - RUN $PKGMGR install -y git-core
   append_final:
-    # Each job starts in a new container, and would compile the collection again.
+    # Each job starts in a new container, and would compile the modules again.
     - RUN $PYCMD -m compileall -q --invalidation-mode checked-hash /usr/share/ansible/collections/ansible_collections/redis_ha
     # ansible-core imports what cryptography 51 deprecates. Each job would begin with a warning about it.
     - ENV PYTHONWARNINGS="ignore:DSA is deprecated"

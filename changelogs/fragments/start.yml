@@ -4,5 +4,5 @@
 ---
 minor_changes:
   - >-
-    Commands start faster, because the controller keeps the collection's bytecode in ``~/.ansible/redis_ha_bytecode``.
+    Commands start faster, because modules on the controller keep their bytecode in ``~/.ansible/redis_ha_bytecode``.
     You can delete that folder at any time. Build AWX's image again to get the same gain there.

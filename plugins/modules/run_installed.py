@@ -66,8 +66,7 @@ def _load(path: str) -> ModuleType:
     sys.modules[plugins].__path__.append(os.path.dirname(folder))
     # ansible-galaxy would take a new folder in the collection for a modification.
     sys.dont_write_bytecode = True
-    # This package turns on the cache of bytecode, which is outside of the collection.
-    importlib.import_module(f"{plugins}.plugin_utils")
+    importlib.import_module(f"{plugins}.plugin_utils._common.bytecode").keep_bytecode(plugins)
     # What is loaded stays until the end, so the garbage collector need not search it, now or at the exit.
     gc.disable()
     module = importlib.import_module(f"{modules}.{os.path.splitext(file)[0]}")

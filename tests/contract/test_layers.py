@@ -23,7 +23,7 @@ PREFIX = "ansible_collections.redis_ha.sentinel.plugins."
 FILES = {
     ".".join(path.relative_to(PLUGINS).with_suffix("").parts): path
     for folder in ("module_utils", "plugin_utils")
-    for path in sorted((PLUGINS / folder).glob("*/**/*.py"))
+    for path in sorted((PLUGINS / folder).rglob("*.py"))
 }
 ROWS = re.findall(r"^\| `\w+_utils/(_\w+)` \| .* \|(.*)\|$", (ROOT / "CONTRIBUTING.md").read_text(), re.MULTILINE)
 BELOW = {package: re.findall(r"`(\w+)`", imported) for package, imported in ROWS}

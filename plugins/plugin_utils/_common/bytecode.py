@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Keep the bytecode of the collection's private packages from one process to the next.
+"""Keep the bytecode of ``module_utils`` from one module process on the controller to the next.
 
-Ansible's loader compiles a collection's files each time. The cache is in Ansible's home folder, because the collection
-may be read-only, and ansible-galaxy takes a new file in it for a modification.
+The cache is in Ansible's home folder, because the collection may be read-only, and ansible-galaxy takes a new file in
+it for a modification. Ansible's own process cannot use it: there, Ansible's finder must stay the first.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -90,13 +90,13 @@ class _Loader(SourceFileLoader):
 
 
 class _Finder:
-    """Finds the files of the private packages, and leaves every other import to Ansible and Python."""
+    """Finds the files of ``module_utils``, and leaves every other import to Python."""
 
     def __init__(self, plugins: str) -> None:
-        self._prefixes = (f"{plugins}.module_utils._", f"{plugins}.plugin_utils._")
+        self._prefix = f"{plugins}.module_utils."
 
     def find_spec(self, fullname: str, path: Sequence[str] | None, _target: object = None) -> ModuleSpec | None:
-        if fullname.startswith(self._prefixes):
+        if fullname.startswith(self._prefix):
             for folder in path or ():
                 if os.path.isfile(file := os.path.join(folder, f"{fullname.rpartition('.')[2]}.py")):
                     return spec_from_file_location(fullname, file, loader=_Loader(fullname, file))
@@ -104,5 +104,5 @@ class _Finder:
 
 
 def keep_bytecode(plugins: str) -> None:
-    """From now on, load the private packages below the package ``plugins`` through the cache."""
+    """From now on, load the ``module_utils`` of the package ``plugins`` through the cache."""
     sys.meta_path.insert(0, _Finder(plugins))

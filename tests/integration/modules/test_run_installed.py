@@ -86,11 +86,11 @@ def test_modules_import_only_module_utils_basic_from_ansible():
     assert imported == {"ansible.module_utils.basic"}
 
 
-def test_controller_and_module_keep_their_bytecode_in_ansibles_home(workspace, tmp_path):
+def test_module_keeps_its_bytecode_in_ansibles_home(workspace, tmp_path):
     _status, output = workspace.type(
         "ansible localhost -m redis_ha.sentinel.failover -a 'sentinels=127.0.0.1:1 master_name=shop'",
         ANSIBLE_HOME=str(tmp_path),
     )
     assert "sentinel_unreachable" in output
     kept = {entry.name.rpartition(".")[0] for entry in (tmp_path / "redis_ha_bytecode").iterdir()}
-    assert {"plugin_utils._action.move", "module_utils._move.main"} <= kept
+    assert "module_utils._move.main" in kept
