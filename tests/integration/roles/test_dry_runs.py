@@ -145,7 +145,7 @@ def test_dry_run_reads_variables_of_the_play_and_only_warns_of_what_may_go_well(
     assert run.succeeded, run.stdout
     warnings = [line for line in run.result("Show the order of the hosts")["msg"] if line.startswith("Warning: ")]
     expected = [
-        "On redis-2, upgrade will install what is not installed now: no-such-package.",
+        "On redis-2, upgrade may fail, because apt's current lists have no package no-such-package.",
         "On redis-3, there is no service later to restart.",
         "On redis-4, restart needs the host, but Ansible cannot log in",
         "On redis-5, /no/python was not found",
