@@ -102,7 +102,7 @@ def judge_hosts(
         if answer := by_host.get(host) or by_host.get(""):
             skipped[host] = _needless_services(own, answer, groups, host)
             is_certain = own.is_delegable and not own.has_before_tasks
-            seen = [_login_finding(own, answer)] if not answer.facts("seen") else _other_machine(own, answer, groups)
+            seen = [_login_finding(own, answer)] if not answer.facts("seen") else _other_machine(answer, groups)
             seen = seen or list(_lacks(own, answer, skipped[host]))
             findings += [Finding(it.text, it.is_sure and is_certain) for it in seen]
         for finding in findings:
@@ -149,7 +149,7 @@ def _login_finding(own: HostSettings, answer: Answer) -> Finding:
     return Finding(f"{needs}, but a command with become has failed ({why}). Check sudo, or add --ask-become-pass.")
 
 
-def _other_machine(own: HostSettings, answer: Answer, groups: Sequence[MasterGroup]) -> list[Finding]:
+def _other_machine(answer: Answer, groups: Sequence[MasterGroup]) -> list[Finding]:
     """Report a login that ends on a machine with the address of another host's node, and of none of the host's servers.
 
     Its maintenance would hit servers that nothing has prepared. Behind NAT no address matches, which proves nothing.
@@ -166,9 +166,10 @@ def _other_machine(own: HostSettings, answer: Answer, groups: Sequence[MasterGro
     found = (masters or nodes)[0]
     text = (
         f"Ansible's login ends on the machine of the {'master' if masters else 'replica'} {found.address}, which belongs"
-        f" to {found.host}. Correct ansible_host, redis_ha_address or your SSH configuration."
+        f" to {found.host}.{' A restart there, without a switchover, can lose writes.' * bool(masters)}"
+        " Correct ansible_host, redis_ha_address or your SSH configuration."
     )
-    return [Finding(text, own.needs_host and bool(masters))]
+    return [Finding(text)]
 
 
 def _lacks(own: HostSettings, answer: Answer, skipped: Sequence[str]) -> Iterator[Finding]:

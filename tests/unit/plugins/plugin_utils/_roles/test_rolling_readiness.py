@@ -51,7 +51,7 @@ CASES: dict[str, tuple[str, dict[str, Any], dict[str, Any], str, str]] = {
     ),
     "a mistyped package": (NODE, UPGRADE, has(*DEFAULTS, more="host unlisted rdis"), "warnings", "no package rdis."),
     "a held package": (NODE, UPGRADE, has(*DEFAULTS, more="host held redis"), "warnings", "held package: redis."),
-    "the master's machine": (BOTH, {}, on(1), "refusal", "master 192.0.2.1:6379, which belongs to redis-1."),
+    "the master's machine": (BOTH, {}, on(1), "warnings", "master 192.0.2.1:6379, which belongs to redis-1. A restart"),
     "the master's machine for own tasks": (BOTH, {"maintenance": "/a.yml"}, on(1), "warnings", "of the master"),
     "a replica's machine": (BOTH, {}, on(2), "warnings", "replica 192.0.2.2:6379, which belongs to redis-2."),
     "its own machine": (BOTH, {}, on(3), "", ""),
