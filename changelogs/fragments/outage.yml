@@ -3,9 +3,8 @@
 
 ---
 bugfixes:
-  - failover, drain - If the replica to promote crashes during ``SENTINEL FAILOVER`` and comes back empty, the old master keeps its data. From a distant
-    host, it could resync from the empty node before the run reacted. If Sentinel promotes that node all the same, the run fails with
-    ``new_master_restarted``, and you must still save the old master's data within ``failover-timeout``.
+  - failover, drain - If the replica to promote crashes during ``SENTINEL FAILOVER`` and comes back empty, a distant run no longer lets Sentinel promote it,
+    which could cost all data. The run promotes another replica that has every write, or makes the old master the master again.
   - recover - If the master dies in its third start and no replica is current, the run ends at once, names the restarts, and says to keep it stopped.
     It used to wait, and then advise another start.
   - status, recover - A Sentinel in TILT no longer counts for the quorum that replaces a dead master. The advice names TILT, and ``recover`` steps in.

@@ -113,6 +113,7 @@ class LedFailover:
         ours: Whether that command certainly began the failover. If not, somebody else may have begun it.
         hello_epoch: The epoch with which this run announced the new master to ``leader``, or ``None`` if it has not.
         accepted: Whether ``leader`` has confirmed that announcement.
+        stand_in: The replica that the announcement names, if that is not the planned one.
     """
 
     leader: Address
@@ -120,6 +121,7 @@ class LedFailover:
     ours: bool = True
     hello_epoch: int | None = None
     accepted: bool = False
+    stand_in: Address | None = None
 
 
 @dataclass(frozen=True)

@@ -187,6 +187,18 @@ class Plan:
             raise ValueError(f"a plan to {self.action} promotes nobody")
         return self.new_master
 
+    def promoting(self, replica: Address | None) -> Plan:
+        """Return the plan with another ``replica`` in the place of the one to promote. ``None`` changes nothing."""
+        if replica is None:
+            return self
+
+        def swapped(nodes: tuple[Address, ...]) -> tuple[Address, ...]:
+            return tuple(self.replica_to_promote if it == replica else it for it in nodes)
+
+        return replace(
+            self, new_master=replica, other_candidates=swapped(self.other_candidates), others=swapped(self.others)
+        )
+
     @property
     def if_left_alone(self) -> str:
         """Describe, for an error message, what Sentinel does if the run stops after demoting the master."""

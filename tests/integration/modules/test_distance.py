@@ -146,3 +146,25 @@ def test_replica_that_restarts_as_an_empty_master_is_demoted_before_another_is_p
         result = run_failover_with_hooks(hooks, options(deployment, target=target.address))
         assert (roles, result["lossless"]) == (["slave"], False), result["promotion_reason"]
         assert other.command("GET", "kept") == "1"
+
+
+@pytest.mark.timed
+@pytest.mark.parametrize("replicas", [1, 2])
+def test_far_run_keeps_the_leader_from_promoting_a_target_that_has_restarted_empty(replicas: int) -> None:
+    with (
+        Deployment(replicas=replicas, node_config=["repl-diskless-sync-delay 0"], down_after_ms=10_000) as deployment,
+        LatencyProxy(deployment.addresses, 40) as proxy,
+    ):
+        old, target, *_others = deployment.nodes()
+        old.command("SET", "kept", 1)
+
+        def restart_empty(_run: object) -> None:
+            target.come_back_empty()
+            with target.client() as client:
+                deployment.wait_for(lambda: len(client.client_list("pubsub")) == 3, 10, "the Sentinels' links")
+
+        asked = options(deployment, target=target.address, address_map=proxy.address_map)
+        result = run_failover_with_hooks({"trigger": restart_empty}, asked)
+        assert result["outcome"] == ("aborted" if replicas == 1 else "switched"), result
+        assert deployment.master().command("GET", "kept") == "1"
+        assert not any("+failover-state-wait-promotion" in it.log_text() for it in deployment.sentinels)

@@ -10,7 +10,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass, replace
-from functools import partial
 from typing import Any
 
 from ..._client.error_translation import ClosedError
@@ -40,6 +39,8 @@ from ..values import Demotion, LedFailover, Promotion, ReservedEpoch, SentinelPo
 
 EVENT_WAIT_MS = 50.0
 """How long an event of the leader may take, in addition to a round trip."""
+CRASH_ROUND_TRIPS = 15
+"""About how many round trips the run needs to prove a crash, fence that node, and begin to end the leader's failover."""
 BEFORE_ORDER = ("wait_start", "select_slave", "send_slaveof_noone")
 """The states of a failover whose leader has ordered no promotion yet."""
 
@@ -51,11 +52,14 @@ class TriggerChecks:
     Attributes:
         poll: The state of all Sentinels except the one that got the command.
         ineligible: Why the chosen replica must not be promoted. Empty if it is reachable and has not restarted.
+        must_stop_leader: Whether that replica seems to have crashed, and only the hello can keep the leader from
+            promoting it.
         has_rival: Whether another Sentinel was seen to begin a failover after ``poll``.
     """
 
     poll: SentinelPoll
     ineligible: str = ""
+    must_stop_leader: bool = False
     has_rival: bool = False
 
 
@@ -64,26 +68,36 @@ def check_during_trigger(run: Run, plan: Plan, leader: Address, checks: TriggerC
 
     This runs while ``SENTINEL FAILOVER`` is in flight, and stores its findings in ``checks``. A distant host also
     reserves its spare epoch now, because it has no time for another round trip before the hello.
-
-    At the first sign of a crash, the old master is stopped from syncing with the replica. The leader may promote that
-    node even if it comes back empty, and at a distance a new connection would prove the crash too late. After a false
-    alarm, the step ``settle`` repoints the old master.
     """
     replica = plan.replica_to_promote
     if run.spare_epoch is None:
         messages = poll_messages(run, (address for address in run.sentinels if address != leader))
     else:
         messages = reservations(run, other_sentinels(routes_to(run.snapshot, replica, leader), leader), run.spare_epoch)
-    question = _run_id_question(run, replica)
-    checks.poll, answers = poll_and_query(run, messages, {replica: replace(question, once=True)})
+    checks.poll, answers = poll_and_query(run, messages, _to_nodes(run, plan, checks, once=True))
+    if replica not in answers:
+        return
     if _suggests_crash(run, replica, answers[replica]):
-        # At the same time, because after a false alarm the hello may still be in time.
-        calls: dict[Address, Callable[[], str | None]] = {
-            plan.old_master: partial(keep_data, run, plan.old_master),
-            replica: lambda: question.answer(question.send()),
-        }
-        answers = run.pool.gather(calls, lambda node: calls[node]())
+        checks.must_stop_leader = run.allowance_ms(CRASH_ROUND_TRIPS) > LATEST_HELLO_MS
+        if not checks.must_stop_leader:
+            keep_data(run, plan.old_master)
+            answers = run.pool.exchange(_to_nodes(run, plan, checks))
     checks.ineligible = _why_ineligible(run, replica, answers[replica])
+
+
+def _to_nodes(run: Run, plan: Plan, checks: TriggerChecks, once: bool = False) -> dict[Address, Message[str | None]]:
+    """Return the message that goes out with one to the leader: usually, it asks for the replica's ``run_id``.
+
+    After a sign of a crash, a new connection to the replica would delay the hello. The old master is then made to
+    follow itself instead, so that it cannot copy an empty node. After a false alarm, the step ``settle`` repoints it.
+    """
+    replica, old = plan.replica_to_promote, plan.old_master
+    if checks.must_stop_leader:
+        return {old: Message(run.pool.node(old), [("REPLICAOF", old.host, old.port)], str, FAST_ANSWER_S, once=True)}
+    question = Message(
+        run.pool.node(replica), [("INFO", "server")], lambda it: parse_info(it[0]).get("run_id"), FAST_ANSWER_S, once
+    )
+    return {replica: question}
 
 
 def _suggests_crash(run: Run, replica: Address, run_id: str | ServerError | None) -> bool:
@@ -91,12 +105,6 @@ def _suggests_crash(run: Run, replica: Address, run_id: str | ServerError | None
     if isinstance(run_id, LinkError):
         return isinstance(run_id, ClosedError) or run_id.kind == ErrorKind.REFUSED
     return not isinstance(run_id, ServerError) and run_id != run.run_id_of(replica)
-
-
-def _run_id_question(run: Run, replica: Address) -> Message[str | None]:
-    return Message(
-        run.pool.node(replica), [("INFO", "server")], lambda it: parse_info(it[0]).get("run_id"), FAST_ANSWER_S
-    )
 
 
 def _why_ineligible(run: Run, replica: Address, run_id: str | ServerError | None) -> str:
@@ -128,7 +136,8 @@ def announce_to_leader(
         ahead = reserved.epoch if reserved is not None and reserved.leader == led.leader else 0
         is_reserved = epoch <= max(ahead, run.spare_epoch or 0)
         poll = checks.poll if is_reserved else reserve_epoch(run, other_sentinels(routes, led.leader), epoch)
-        if obstacle := poll_objections(run, plan, led.leader, epoch, poll) or checks.ineligible:
+        ineligible = "" if checks.must_stop_leader else checks.ineligible
+        if obstacle := poll_objections(run, plan, led.leader, epoch, poll) or ineligible:
             return led, obstacle
         if _since_trigger_ms(run, led) > LATEST_HELLO_MS:
             # A late hello makes the leader forget a replica that it has promoted. Only this run could correct that, so
@@ -156,7 +165,7 @@ def _end_failover(
     commands = [("SENTINEL", "MASTER", run.request.master_name), *hello.commands]
     messages: dict[Address, Message[Any]] = {
         led.leader: replace(hello, commands=commands, parse=parse),
-        replica: _run_id_question(run, replica),
+        **_to_nodes(run, plan, checks),
     }
     # From far away, a failover that began just after the last poll could promote before this run's hello ends it.
     others = [it for it in run.sentinels if it != led.leader and run.round_trips.is_distant]
@@ -164,7 +173,8 @@ def _end_failover(
     checks.has_rival = any(
         isinstance(it, SentinelReply) and it.entry.failover_in_progress for it in map(answers.get, others)
     )
-    checks.ineligible = _why_ineligible(run, replica, answers[replica])
+    if replica in answers:
+        checks.ineligible = _why_ineligible(run, replica, answers[replica])
     if not accepted_by(run, route, answers, epoch, replica):
         return led, f"Sentinel {led.leader} did not confirm the announcement of the new master"
     led = replace(led, accepted=True)

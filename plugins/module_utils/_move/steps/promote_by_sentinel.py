@@ -122,8 +122,9 @@ def _act_on(run: Run, plan: Plan, watch: _PromotionWait, poll: SentinelPoll, dem
     replica in its place.
     """
     led = watch.led
-    if demotion is not None and led.hello_epoch is not None and has_ended_by_hello(run, plan, led, poll):
-        watch.is_over, watch.promotion = True, after_late_hello(run, plan, demotion, led, led.hello_epoch)
+    announced = plan.promoting(led.stand_in)
+    if demotion is not None and led.hello_epoch is not None and has_ended_by_hello(run, announced, led, poll):
+        watch.is_over, watch.promotion = True, after_late_hello(run, announced, demotion, led, led.hello_epoch)
     elif (winner := _winner(run, plan, poll)) is not None:
         watch.is_over, watch.promotion = True, _promoted(run, winner, led, watch.helped)
     elif _gave_up(run, plan, led, poll) or end_for_crashed_replica(run, plan, led, poll, demotion):
@@ -133,7 +134,7 @@ def _act_on(run: Run, plan: Plan, watch: _PromotionWait, poll: SentinelPoll, dem
     elif led.leader in poll.unreachable or has_forgotten_failover(run, plan, led, poll):
         announce_for_leader(run, plan, led)
     elif (epoch := end_failover_in_tilt(run, plan, led, poll)) is not None:
-        watch.led = replace(led, hello_epoch=epoch)
+        watch.led = replace(led, hello_epoch=epoch, stand_in=None)
     elif run.clock.now_s() >= watch.helps_at_s:
         watch.helps_at_s = run.clock.now_s() + LEADER_SILENCE_S
         watch.helped = watch.helped or promote_for_leader(run, plan, led, poll, demotion)

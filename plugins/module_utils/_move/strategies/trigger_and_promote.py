@@ -19,7 +19,7 @@ from dataclasses import replace
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
 from ..._model.errors import failure
-from ..._model.hello import routes_to
+from ..._model.hello import Route, routes_to
 from ..._model.replies import Replication
 from ..._model.strategy import PromotedBy, Strategy
 from ..._plan.plan import Plan
@@ -27,7 +27,7 @@ from ..commands.hello import other_sentinels
 from ..commands.make_master import make_master
 from ..context import Run
 from ..faults.announced_not_promoted import withdraw_demoted
-from ..faults.crash import demote_if_restarted, has_certainly_crashed, has_restarted_as_master, stays_demoted
+from ..faults.crash import demote_if_restarted, has_certainly_crashed, has_restarted_as_master, keep_data, stays_demoted
 from ..faults.nobody_promotes import has_lost_data, roll_back_if_safe
 from ..faults.restart_fence import restart_fences_lifted_afterwards
 from ..queries.crashes import has_crashed, has_restarted
@@ -79,21 +79,41 @@ def by_module(
     )
     if led is None:
         return recover_from_failed_promotion(run, plan, (), demotion)
-    routes = routes_to(run.snapshot, plan.replica_to_promote, led.leader)
-    led, obstacle = announce_to_leader(run, plan, led, routes, checks, reserved)
+    if checks.must_stop_leader:
+        led = replace(led, stand_in=_stand_in(run, plan, demotion, led.leader))
+    announced = plan.promoting(led.stand_in)
+    routes = routes_to(run.snapshot, announced.replica_to_promote, led.leader)
+    led, obstacle = announce_to_leader(run, announced, led, routes, checks, reserved)
+    if checks.must_stop_leader:
+        keep_data(run, plan.old_master)
+        if not obstacle:
+            demote_if_restarted(run, plan.replica_to_promote, led.stand_in or plan.old_master)
     if obstacle or led.hello_epoch is None:
         run.record.explain_promotion(f"the promotion was left to Sentinel: {obstacle}")
         if run.round_trips.is_distant:
             run.note(f"the write pause may exceed its forecast, because the run had to wait for Sentinel: {obstacle}")
         return by_sentinel(run, plan, leaders, None, demotion, led)
     if checks.ineligible or checks.has_rival or has_stalled(run, led):
-        promotion = promote_after_checks(run, plan, demotion, led.leader, led.hello_epoch)
+        promotion = promote_after_checks(run, announced, demotion, led.leader, led.hello_epoch)
     else:
         others = other_sentinels(routes, led.leader)
         promotion = promote_candidate(run, plan, demotion, led.leader, led.hello_epoch, others)
     # If nobody has sent the replica its promotion, the trigger has had no effect.
     triggered = () if run.announced_not_promoted else (led.leader,)
     return promotion or recover_from_failed_promotion(run, plan, triggered, demotion)
+
+
+def _stand_in(run: Run, plan: Plan, demotion: Demotion, leader: Address) -> Address | None:
+    """Return the best other replica that has every write, to take the place of one that seems to have crashed.
+
+    Without one, the hello names the crashed replica, and is withdrawn. That is the worse way, because clients write to
+    that node meanwhile if it has restarted as a master.
+    """
+    if demotion.candidate_is_master:
+        return None
+    ranked = (it for it, _priority in sorted(plan.priorities, key=lambda it: it[1]) if it != plan.replica_to_promote)
+    complete = (it for it in ranked if it in demotion.caught_up)
+    return next((it for it in complete if isinstance(routes_to(run.snapshot, it, leader)[leader], Route)), None)
 
 
 def by_sentinel(

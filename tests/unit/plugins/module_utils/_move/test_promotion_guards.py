@@ -174,7 +174,7 @@ def test_refused_connection_proves_a_crash_only_if_every_sentinel_agrees(run, an
 
 
 @table(
-    "reply, is_detached",
+    "reply, is_crash",
     {
         "the same process": ("known", False),
         "another process": ("new", True),
@@ -184,12 +184,17 @@ def test_refused_connection_proves_a_crash_only_if_every_sentinel_agrees(run, an
         "an error reply": (ReplyError(str(R), "BUSY", "a script"), False),
     },
 )
-def test_old_master_is_detached_at_the_first_sign_of_a_crash_during_the_trigger(run, answer, reply, is_detached):
+@pytest.mark.parametrize("round_trip_ms", [6, 7])
+def test_first_sign_of_a_crash_detaches_the_old_master_or_from_far_away_calls_for_the_hello(
+    run, answer, reply, is_crash, round_trip_ms
+):
     answer(announce, poll_messages={}, poll_and_query=(POLL, {R: reply}), keep_data=None)
     run.spare_epoch, run.run_id_of.return_value = None, "known"
-    run.pool.gather = lambda nodes, ask: {OM: ask(OM), R: reply}
-    announce.check_during_trigger(run, PLAN, L0, announce.TriggerChecks(POLL))
-    assert announce.keep_data.called is is_detached
+    run.allowance_ms = lambda round_trips: round_trips * round_trip_ms
+    run.pool.exchange.return_value = {R: reply}
+    announce.check_during_trigger(run, PLAN, L0, checks := announce.TriggerChecks(POLL))
+    is_far = round_trip_ms == 7
+    assert (announce.keep_data.called, checks.must_stop_leader) == (is_crash and not is_far, is_crash and is_far)
 
 
 @table(

@@ -16,7 +16,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.queries.se
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.values import SentinelPoll, SentinelReply
 from unit.builders import L0, L2, NAME, OM, R, S, master_entry
 from unit.faults import Fault
-from unit.runs import assert_never_split, killed, masters, prefer, run
+from unit.runs import assert_never_split, killed, masters, named, prefer, run
 from unit.world import World
 
 OLD = [("history-0", 300_000.0)]
@@ -365,24 +365,69 @@ def test_a_replica_that_came_back_as_an_empty_master_is_not_taken_for_promoted()
     assert world.lost() == 0
 
 
-@pytest.mark.parametrize("replicas", [(R,), (R, S)], ids=["one replica", "two replicas"])
-@pytest.mark.parametrize("down_s", [0.0, 0.03, 0.08])
-def test_far_run_keeps_the_data_if_target_comes_back_empty_during_the_trigger(
-    down_s: float, replicas: tuple[Address, ...]
-) -> None:
-    """The leader promotes the empty node, and each question of the run takes 40 ms."""
-    world = World(replicas=replicas, proxy=False)
-    world.distance_s = dict.fromkeys((*world.nodes, *world.sentinels), 0.04)
+def far_world(round_trip_s: float = 0.04, **options: Any) -> World:
+    world = World(proxy=False, **options)
+    world.distance_s = dict.fromkeys((*world.nodes, *world.sentinels), round_trip_s)
+    return world
 
+
+def restart_empty_at_the_trigger(world: World, down_s: float, follows: Address | None = OM) -> None:
     def die() -> None:
         world.nodes[R].alive = False
         world.kill_clients(world.nodes[R])
-        world.at(world.now_s + down_s, lambda: world.restart(world.nodes[R], OM, NOTHING))
+        world.at(world.now_s + down_s, lambda: world.restart(world.nodes[R], follows, NOTHING))
 
     world.faults.append(Fault("run", TRIGGER, action=die))
+
+
+@pytest.mark.parametrize("down_s", [0.0, 0.03, 0.08])
+def test_far_run_rolls_back_if_its_only_replica_comes_back_empty_during_the_trigger(down_s: float) -> None:
+    world = far_world(replicas=(R,))
+    restart_empty_at_the_trigger(world, down_s)
     result = run(world, target=R)
-    assert (result["outcome"], masters(world)) == ("aborted", [OM]), result
+    assert (result["outcome"], masters(world), world.lost()) == ("aborted", [OM], 0), result
+    assert not world.nodes[R].was_promoted
+
+
+@pytest.mark.parametrize("follows", [OM, None], ids=["as a replica", "as a master"])
+@pytest.mark.parametrize(("round_trip_s", "down_s"), [(0.01, 0.0), (0.04, 0.0), (0.04, 0.08), (0.08, 0.05)])
+def test_far_run_promotes_another_replica_if_target_comes_back_empty_during_the_trigger(
+    round_trip_s: float, down_s: float, follows: Address | None
+) -> None:
+    world = far_world(round_trip_s)
+    restart_empty_at_the_trigger(world, down_s, follows)
+    result = run(world, target=R)
+    assert (result["outcome"], masters(world), world.lost()) == ("switched", [R], 0), result
+    assert result["lossless"] is (follows is not None)
+    assert f"this run promoted {S} instead of {R}" in result["notes"]
+    assert_never_split(world)
+
+
+@pytest.mark.parametrize("is_crash", [True, False], ids=["crash", "false alarm"])
+@pytest.mark.parametrize("late_s", [0.15, 0.4])
+def test_late_hello_that_names_a_stand_in_leaves_one_master_with_the_data(late_s: float, is_crash: bool) -> None:
+    world = far_world()
+    if is_crash:
+        restart_empty_at_the_trigger(world, 0.0)
+    else:
+        close = Fault("lose_before", "INFO server", R)
+        world.faults.append(Fault("run", TRIGGER, action=lambda: world.faults.append(close)))
+    world.faults.append(Fault("stall", f",{NAME},{S.host},{S.port},", L0, delay_s=late_s))
+    result = run(world, target=R)
+    assert result["outcome"] in ("switched", "aborted"), result
+    assert named(world) == set(masters(world))
     assert held_by_the_master(world)["history-0"] == world.acknowledged["history-0"]
+    assert world.lost() == 0 or (is_crash and result["lossless"] is False)
+
+
+@pytest.mark.parametrize("replicas", [(R,), (R, S)], ids=["one replica", "two replicas"])
+def test_far_run_reaches_target_that_only_closed_its_connection_during_the_trigger(replicas) -> None:
+    world = far_world(replicas=replicas)
+    close = Fault("lose_before", "INFO server", R)
+    world.faults.append(Fault("run", TRIGGER, action=lambda: world.faults.append(close)))
+    result = run(world, target=R)
+    assert (result["outcome"], result["lossless"], masters(world), world.lost()) == ("switched", True, [R], 0)
+    assert (world.nodes[OM].master, world.nodes[OM].rewritten_master) == (R, R)
 
 
 @pytest.mark.parametrize(("closes", "promotion"), [(1, "program"), (2, "sentinel")])
