@@ -174,3 +174,12 @@ def test_plugins_print_nothing() -> None:
 
 def test_print_detector_finds_print_call() -> None:
     assert prints("def run():\n    print('here')\n")
+
+
+@pytest.mark.parametrize("action", ["failover", "guard"])
+def test_action_plugins_load_no_checks(action: str) -> None:
+    """Ansible compiles each file that a plugin imports, in every run, and the checks are a third of them."""
+    program = f"import sys, {PREFIX}action.{action}; print(*sys.modules)"
+    loaded = subprocess.check_output([sys.executable, "-c", program], cwd=COLLECTIONS, text=True).split()
+    assert f"{PREFIX}action.{action}" in loaded
+    assert [name for name in loaded if "._checks" in name] == []

@@ -33,12 +33,12 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connection_options import CONNECTION
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.ranges import RANGES
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.registry import CHECKS
 from ansible_collections.redis_ha.sentinel.plugins.modules import failover as failover_module
 from ansible_collections.redis_ha.sentinel.plugins.modules import status_info
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.move import MOVE_VARIABLE
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.variables import ARTIFACTS, ROLE_RESULTS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard import catalog
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.names import CHECKS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.results import EMPTY_RESULT
 from jinja2 import Undefined
 from jinja2.nativetypes import NativeEnvironment
@@ -345,7 +345,9 @@ def test_variables_set_by_roles_match_declared_result_variables() -> None:
 
 
 def test_every_check_can_be_waived_by_the_name_that_the_documentation_has() -> None:
-    assert set(re.findall(r"^\| `(\w+)` \|", (ROOT / "docs/reference/checks.md").read_text(), re.MULTILINE)) == CHECKS
+    assert set(re.findall(r"^\| `(\w+)` \|", (ROOT / "docs/reference/checks.md").read_text(), re.MULTILINE)) == set(
+        CHECKS
+    )
 
 
 @pytest.mark.parametrize("role", ROLES)

@@ -12,24 +12,18 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, Callable
 
-from .._checks.registry import CHECKS
+from .._checks.registry import WAIVABLE
 from .._input import addresses as read_addresses
-from .._input.lists import InputError, words
 from .._input.secrets import shown
 from .._input.times import deadline_s, in_utc
 from .._model.address import Address
-from .._model.libraries import parse_library_rules
 from .._model.move_options import REQUEST_FIELDS
 from .._model.request import Request
 from .ranges import check_ranges
-from .read_options import checks, invalid, master_name, read
+from .read_options import checks, invalid, library_entries, master_name, read
 
 FindServer = Callable[[str, str], Address]
 """A function that takes a master name and a host, and returns the address of that master's node on the host."""
-
-
-WAIVABLE = frozenset({*CHECKS, "marker", "master_settled", "replica_in_sync", "sentinel_agrees"})
-"""The names that a waiver may have: those of the checks, and of what the role postcheck waits for."""
 
 
 def failover_request(params: Mapping[str, Any], now_s: float = 0.0, find: FindServer | None = None) -> Request:
@@ -83,16 +77,6 @@ def waivers_of(params: Mapping[str, Any]) -> tuple[str, ...]:
         verb = "is not the name of a check" if len(unknown) == 1 else "are not names of checks"
         raise invalid(f"waivers: {shown(unknown)} {verb}: docs/reference/checks.md lists the names")
     return waivers
-
-
-def library_entries(value: Any) -> tuple[str, ...]:
-    """Split the option ``client_libraries`` into its entries. Raise ``InputError`` if one is invalid."""
-    entries = words(value)
-    try:
-        parse_library_rules(entries)
-    except ValueError as error:
-        raise InputError(str(error)) from None
-    return entries
 
 
 def move_request(params: Mapping[str, Any], now_s: float) -> Request:

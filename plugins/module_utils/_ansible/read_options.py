@@ -16,6 +16,7 @@ from .._input.lists import InputError, is_blank, is_sequence, require_entries, t
 from .._input.secrets import shown
 from .._model.address import Address
 from .._model.errors import RefusedError
+from .._model.libraries import parse_library_rules
 
 Value = TypeVar("Value")
 
@@ -80,3 +81,13 @@ def checks(value: Any) -> tuple[str, ...]:
     found = words(value)
     require_entries(value, found)
     return found
+
+
+def library_entries(value: Any) -> tuple[str, ...]:
+    """Split the option ``client_libraries`` into its entries. Raise ``InputError`` if one is invalid."""
+    entries = words(value)
+    try:
+        parse_library_rules(entries)
+    except ValueError as error:
+        raise InputError(str(error)) from None
+    return entries

@@ -79,6 +79,8 @@ SUBJECTS = (
 
 CHECKS = {name: it.spec for name, it in sorted(DECLARED.items())}
 """Every check, by name."""
+WAIVABLE = frozenset({*CHECKS, "marker", "master_settled", "replica_in_sync", "sentinel_agrees"})
+"""The names that a waiver may have: those of the checks, and of what the role postcheck waits for."""
 
 
 def in_phase(phase: str) -> list[Declared]:

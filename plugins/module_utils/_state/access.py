@@ -13,6 +13,16 @@ from dataclasses import replace
 from .._model.address import Address
 from .._model.errors import ErrorKind
 from .._model.finding import CRITICAL, Check, finding
+from .._model.hints import (
+    CHECK_ADDRESS,
+    CORRECT_PASSWORD,
+    DELEGATE,
+    DROP_PASSWORD,
+    FOR_A_DRAIN,
+    GIVE_PASSWORD,
+    LOGIN_NAMES,
+    NAME_A_SENTINEL,
+)
 from .._model.identity import is_name
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .._model.wording import NODE, SENTINEL, joined
@@ -23,21 +33,6 @@ LOAD_CERTIFICATE = (
     "path is the same, and restart the Sentinels one at a time."
 )
 
-# The action plugins replace the next seven texts by what fits the way in which the run was started.
-NAME_A_SENTINEL = "Name a Sentinel with sentinels=HOST:26379, or export REDIS_SENTINELS."
-GIVE_PASSWORD = "Export {exported}, or set {option}."
-CORRECT_PASSWORD = "Correct {exported} or {option}. For an ACL user, also check {user}."
-DROP_PASSWORD = (
-    "No password is set there: omit {exported} and {option}. If the others have one, set requirepass instead."
-)
-CHECK_ADDRESS = "Check the address and port: Sentinels usually use 26379."
-DELEGATE = "(delegate_to)"
-FOR_A_DRAIN = "(for a drain, master_names)"
-
-LOGIN_NAMES = {
-    NODE: {"user": "redis_username", "option": "redis_password", "exported": "REDIS_PASSWORD"},
-    SENTINEL: {"user": "sentinel_username", "option": "sentinel_password", "exported": "REDIS_SENTINEL_PASSWORD"},
-}
 _NODE_PORT = 6379
 REACH_IT = "Check its bind and firewall. Behind NAT, set address_map."
 _CLIENT_CERTIFICATE = "Unless the servers have tls-auth-clients no, also set client_cert_file and client_key_file."

@@ -13,8 +13,8 @@ from dataclasses import dataclass
 from typing import Any, Callable
 
 from ...module_utils._ansible.connection_options import OPTIONS
+from ...module_utils._model import hints
 from ...module_utils._model.abridged import abridged
-from ...module_utils._state import access
 
 _CREDENTIAL_FIELDS = {"sentinel_password": "Password of the Sentinels", "redis_password": "Password of the data nodes"}
 """Option -> the label of its field in the credential type of ``awx/vars/credential_types.yml``."""
@@ -76,16 +76,16 @@ def with_fitting_remedies(result: dict[str, Any], context: ModuleContext) -> dic
 
 def _fitting_sentences(text: str, context: ModuleContext) -> Iterator[tuple[str, str]]:
     """Yield each general sentence that ``text`` has, with its replacement."""
-    if access.NAME_A_SENTINEL in text:
-        yield access.NAME_A_SENTINEL, _why_not_passed("sentinels", context) or _how_to_name_sentinels(context)
-    if access.DELEGATE in text:
-        yield access.DELEGATE, f"({context.name_of('delegate_to')})"
-    if access.FOR_A_DRAIN in text and context.reads_variables:
-        yield access.FOR_A_DRAIN, "(for a drain, drain_master_names)"
-    if access.CHECK_ADDRESS in text and (where := _where_it_ran(context)):
-        yield access.CHECK_ADDRESS, f"{where} {access.CHECK_ADDRESS}"
-    for names in access.LOGIN_NAMES.values():
-        for template in (access.GIVE_PASSWORD, access.CORRECT_PASSWORD, access.DROP_PASSWORD):
+    if hints.NAME_A_SENTINEL in text:
+        yield hints.NAME_A_SENTINEL, _why_not_passed("sentinels", context) or _how_to_name_sentinels(context)
+    if hints.DELEGATE in text:
+        yield hints.DELEGATE, f"({context.name_of('delegate_to')})"
+    if hints.FOR_A_DRAIN in text and context.reads_variables:
+        yield hints.FOR_A_DRAIN, "(for a drain, drain_master_names)"
+    if hints.CHECK_ADDRESS in text and (where := _where_it_ran(context)):
+        yield hints.CHECK_ADDRESS, f"{where} {hints.CHECK_ADDRESS}"
+    for names in hints.LOGIN_NAMES.values():
+        for template in (hints.GIVE_PASSWORD, hints.CORRECT_PASSWORD, hints.DROP_PASSWORD):
             if (general := template.format(**names)) in text:
                 yield general, _credential_hint(names["option"], context) or _login_hint(template, names, context)
 
@@ -122,9 +122,9 @@ def _login_hint(template: str, names: Mapping[str, str], context: ModuleContext)
     variable = context.name_of(option)
     is_exported = option not in context.given and exported in context.exported and context.sees_environment
     source = exported if is_exported else variable
-    if template == access.DROP_PASSWORD:
+    if template == hints.DROP_PASSWORD:
         return f"No password is set there: unset {source}. If the others have one, set requirepass instead."
-    if template == access.CORRECT_PASSWORD:
+    if template == hints.CORRECT_PASSWORD:
         return f"Correct {source}. For an ACL user, also check {context.name_of(names['user'])}."
     if option in context.given or is_exported:
         return f"{source} is empty: set it to the password."

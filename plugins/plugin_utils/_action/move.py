@@ -22,9 +22,9 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ...module_utils._ansible.connection_options import CONNECTION
 from ...module_utils._input.lists import InputError, words
 from ...module_utils._model.move_options import MOVE_OPTIONS
+from .._common.play import runs_freely
 from .._common.results import server_ids
 from .._common.text import address
-from .._guard.entry import runs_freely
 from .live import LiveAction
 from .terminal import runs_once
 

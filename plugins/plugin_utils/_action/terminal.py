@@ -20,8 +20,8 @@ from ansible.errors import AnsibleError
 from ansible.utils.display import Display
 
 from .._common.display import show
+from .._common.play import runs_freely
 from .._common.variables import GUARD
-from .._guard.entry import runs_freely
 from .._guard.inventory import Inventory
 from .._guard.variables import evaluate
 from .._terminal.host_names import HostNames

@@ -17,7 +17,7 @@ from typing import Any, NamedTuple
 
 from ...module_utils._ansible.connection_options import OPTIONS
 from ...module_utils._model.address import Address
-from .._common.play import play_of
+from .._common.play import play_of, runs_freely
 from .._common.variables import CHECK_ROLES, ROLE_RESULTS
 from . import catalog
 from .delegates import candidates, setting
@@ -56,20 +56,6 @@ _REFUSING = _Roles(
 Otherwise the play would continue with a master that is still on the host to be drained, is stopped, or is missing.
 """
 _WARNING = _Roles(("failover", "move_back"), ("cordon", "forget"))
-
-
-def runs_freely(task: Any, task_vars: Mapping[str, Any]) -> bool:
-    """Return whether several hosts can reach a task at different times (strategy ``free`` or ``host_pinned``).
-
-    With one host or ``serial: 1`` they cannot. ``ansible_play_batch`` is not used, because it shrinks as hosts fail.
-    """
-    hosts, play = len(task_vars.get("ansible_play_hosts_all", ())), play_of(task) if "hostvars" in task_vars else None
-    if hosts <= 1 or play is None or not str(play.strategy).endswith(("free", "host_pinned")):
-        return False
-    sizes = [
-        max(1, int(size[:-1]) * hosts // 100) if size.endswith("%") else int(size) for size in map(str, play.serial)
-    ]
-    return set(sizes) != {1}
 
 
 def with_earlier_results(task_vars: dict[str, Any], role: str) -> dict[str, Any]:

@@ -12,7 +12,6 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ...module_utils._ansible.read_move import WAIVABLE
 from ...module_utils._input.lists import trimmed
 from ...module_utils._input.secrets import shown
 from .._common.text import listed
@@ -98,9 +97,7 @@ def _admit(variables: Source, asked: Asked) -> Admitted:
     roles = _read_options(reader, asked, findings.refused)
     _select_masters(resolver, asked.role, roles)
     waivers = dict.fromkeys([*asked.waivers, *(name for role in roles.values() for name in role.get("waivers", ()))])
-    _refuse_names(
-        (*findings.refused, *unknown_waivers(waivers, WAIVABLE)), _ignored_variable_errors(variables, known, playbook)
-    )
+    _refuse_names((*findings.refused, *unknown_waivers(waivers)), _ignored_variable_errors(variables, known, playbook))
     connects = _validate_connection(resolver, asked, roles)
     ignored = dict(ignored_short_names(resolver, asked.role)) if asked.role and not asked.playbook else {}
     warnings = (

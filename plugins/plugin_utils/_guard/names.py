@@ -13,7 +13,6 @@ import re
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
 
-from ...module_utils._checks.registry import CHECKS as DECLARED_CHECKS
 from .._common.spelling import is_one_typo, nearest
 from .._common.variables import ARTIFACTS, DEPLOYMENT_ARTIFACT_PREFIX, INVENTORY_VARIABLES, ROLE_RESULTS
 from .approval import PLAN_PREFIX
@@ -62,9 +61,6 @@ DRY_RUN = ("dry_run", "dryrun", "check", "noop")
 
 CUT_OFF = "_raw_params"
 """The extra variable in which Ansible stores the text after a space in ``-e "name=one two"``."""
-
-CHECKS = frozenset(DECLARED_CHECKS)
-"""The names of all checks of health_check. A waiver names a check by the same name."""
 
 
 @dataclass(frozen=True)
@@ -193,13 +189,18 @@ def _unknown(name: str, meant: str) -> str:
     return f"{name} is unknown" + (f"; did you mean {meant}?" if meant else "")
 
 
-def unknown_waivers(waivers: Iterable[str], known: Collection[str] = CHECKS) -> tuple[str, ...]:
+def unknown_waivers(waivers: Collection[str]) -> tuple[str, ...]:
     """Return an error message for each waiver that names no health check, with a suggestion if one is similar."""
+    if not waivers:
+        return ()
+    # Ansible compiles all that it imports. The checks would be a third of that, and most runs have no waiver.
+    from ...module_utils._checks.registry import WAIVABLE
+
     return tuple(
         f"the waiver {name} is not the name of a check"
-        + (f"; did you mean {meant}?" if (meant := nearest(name, known, 0.6)) else "")
+        + (f"; did you mean {meant}?" if (meant := nearest(name, WAIVABLE, 0.6)) else "")
         for name in waivers
-        if name not in known
+        if name not in WAIVABLE
     )
 
 

@@ -19,9 +19,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
 from ...module_utils._ansible.connection_options import CONNECTION
 from ...module_utils._ansible.ranges import RANGES
-from ...module_utils._ansible.read_move import library_entries
-from ...module_utils._ansible.read_options import checks
-from ...module_utils._checks.takeover.data import DATA
+from ...module_utils._ansible.read_options import checks, library_entries
 from ...module_utils._input import addresses
 from ...module_utils._input.lists import InputError, is_blank, names, require_entries, trimmed
 from ...module_utils._input.secrets import Mask, shown
@@ -124,7 +122,10 @@ class Reader:
         if "precheck" in found:
             # A check that is waived in the pre-check is waived in the switchover too.
             options["waivers"] = found["precheck"]["waivers"]
-            found["precheck"]["waivers"] = [*options["waivers"], *([DATA] if options.get("accept_loss") else [])]
+            found["precheck"]["waivers"] = [
+                *options["waivers"],
+                *(["takeover_data"] if options.get("accept_loss") else []),
+            ]
         if "postcheck" in found and options.get("postcheck", True):
             _refuse_out_of_range(found["postcheck"])
         if "report" in ROLES[role].runs and options.get("report", True):

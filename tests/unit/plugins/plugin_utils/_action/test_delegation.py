@@ -10,7 +10,7 @@ from ansible import constants
 from ansible.errors import AnsibleConnectionFailure
 from ansible.playbook.play_context import PlayContext
 from ansible_collections.redis_ha.sentinel.plugins.action.health_check import ActionModule
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._state import access
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model import hints
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.delegation import delegates_of
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import COLLECTION
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.inventory import Inventory
@@ -21,8 +21,7 @@ from unit.inventory import NoTemplates, site
 DEAD, DYING = "dead", "dying"
 BARE = {"failed": True, "error": "library_missing"}
 GIVE, CORRECT, DROP = (
-    it.format(**access.LOGIN_NAMES["node"])
-    for it in (access.GIVE_PASSWORD, access.CORRECT_PASSWORD, access.DROP_PASSWORD)
+    it.format(**hints.LOGIN_NAMES["node"]) for it in (hints.GIVE_PASSWORD, hints.CORRECT_PASSWORD, hints.DROP_PASSWORD)
 )
 
 
@@ -190,10 +189,10 @@ PLAYBOOK = {"redis_ha_playbook": "status"}
             {},
             "No password is set there: unset redis_ha_redis_password. If the others have one, set requirepass instead.",
         ),
-        (access.FOR_A_DRAIN, "localhost", None, {}, "(for a drain, drain_master_names)"),
-        (access.DELEGATE, "localhost", None, {}, "(redis_ha_delegate_to)"),
-        (access.CHECK_ADDRESS, "localhost", None, {}, access.CHECK_ADDRESS),
-        (access.CHECK_ADDRESS, "stg1", None, {}, f"The module ran on stg1. {access.CHECK_ADDRESS}"),
+        (hints.FOR_A_DRAIN, "localhost", None, {}, "(for a drain, drain_master_names)"),
+        (hints.DELEGATE, "localhost", None, {}, "(redis_ha_delegate_to)"),
+        (hints.CHECK_ADDRESS, "localhost", None, {}, hints.CHECK_ADDRESS),
+        (hints.CHECK_ADDRESS, "stg1", None, {}, f"The module ran on stg1. {hints.CHECK_ADDRESS}"),
     ],
 )
 def test_remedy_fits_how_the_run_was_started(task_vars, monkeypatch, general, host, exported, variables, fitting):
@@ -212,7 +211,7 @@ def test_remedy_fits_how_the_run_was_started(task_vars, monkeypatch, general, ho
 def test_refused_loopback_sentinel_names_the_delegate_if_there_are_other_hosts(
     task_vars, sentinels, has_inventory, is_named
 ):
-    task = RoleTask("failover", localhost={"failed": True, "msg": access.CHECK_ADDRESS})
+    task = RoleTask("failover", localhost={"failed": True, "msg": hints.CHECK_ADDRESS})
     task.task.args = {"sentinels": sentinels}
     result = task.run(**task_vars("localhost", **({} if has_inventory else {"groups": {"all": []}})))
     assert ("set redis_ha_delegate_to" in result["msg"]) == is_named

@@ -10,6 +10,7 @@ import string
 from collections.abc import Iterator
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.registry import CHECKS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.spelling import (
     is_one_typo,
     misspelt_host,
@@ -18,7 +19,6 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.spelling
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.text import listed
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import role_variables, short_names
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.names import (
-    CHECKS,
     RESERVED_BY_ANSIBLE,
     ROLE_RESULTS,
     Known,
@@ -177,7 +177,7 @@ def test_waiver_of_unknown_check_is_refused() -> None:
         "the waiver known_replica is not the name of a check; did you mean known_replicas?",
     )
     assert unknown_waivers(["zzz"]) == ("the waiver zzz is not the name of a check",)
-    wrong = {typed for name in CHECKS for typed in typing_errors(name)} - CHECKS
+    wrong = {typed for name in CHECKS for typed in typing_errors(name)} - set(CHECKS)
     assert all(unknown_waivers([typed]) for typed in sorted(wrong)[::50])
 
 
