@@ -100,7 +100,7 @@
           - -e
           - "{{ {'sentinels': sentinels, 'master_name': master_name, 'target': target, 'report_directory': results ~ '/plan'} | to_json }}"
           - -e
-          - failover_before_tasks={{ results }}/must-not-run.yml
+          - failover_before_tasks={{ playbook_dir }}/tasks/must_not_run.yml
       register: rehearsed
       changed_when: false
       vars:
