@@ -3,7 +3,7 @@
 
 ---
 minor_changes:
-  - rolling role - The tasks are named after what they do, and a run prints about a quarter fewer lines. A task reports
+  - rolling role - The tasks are named after what they do, and a run prints about a fifth fewer lines. A task reports
     ``changed`` only for a change on a server or host, no longer for progress in the state file.
   - rolling role - A host without a master needs three module processes fewer.
   - cordon, failover and forget roles - A task that only plans says so, and the task of the last hook names its variable.
