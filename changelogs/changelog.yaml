@@ -1039,3 +1039,114 @@ releases:
       - output.yml
       - summary.yml
     release_date: '2027-01-03'
+  1.7.0:
+    changes:
+      breaking_changes:
+        - If no node may write its ``redis.conf``, a switchover or recovery now succeeds
+          with a warning, as it does for nodes without a file. It used to end as ``incomplete``.
+          To stop on such files, set ``precheck_check_config_writable``.
+        - drill - a dry run logs in to the master's host, and fails if it cannot.
+          Restore the access, or set ``drill_host``.
+        - failover, drain - a target on a host to avoid or drain is refused with ``target_avoided``
+          even if it is already the master. Such a run used to end ``ok``, and the
+          play went on to take the master down. Remove the target from it.
+        - roles - since 1.6.0, if a hook sets a fact for all hosts and then overrides
+          it with a templated ``delegate_to``, a host can get the default if the override
+          is a boolean or a small number that it already had. Set the fact for each
+          host in one loop, without the default.
+        - rolling - the plan refuses ``restart``, ``reboot`` and ``upgrade`` if it
+          cannot log in to a host, and ``restart`` if a host lacks a service that
+          it needs. Such a run used to fail at that host. Restore the access, or set
+          ``rolling_hosts`` or ``rolling_services``.
+        - rolling, failover, replace_host - the plan and the dry run refuse a task
+          file that a good run includes, and that Ansible is sure to reject. Correct
+          the file.
+      bugfixes:
+        - A dry run no longer says that ``redis.conf`` is untested. If every ``CONFIG
+          REWRITE`` on the master has failed, it reports that, and the plan of a rolling
+          maintenance names the files that the servers may not replace.
+        - If the controller cannot reach a Sentinel at 127.0.0.1 and there is an inventory,
+          the error names ``redis_ha_delegate_to`` again.
+        - Rolling maintenance writes no ``replicaof`` into a file that the node itself
+          may not replace. The node could not have changed that role again.
+        - The manual said that every backup goes on during a switchover. One with
+          ``redis-cli --rdb`` is aborted, and the plan now warns of it.
+        - failover - a resumed switchover no longer says that the old master still
+          has its data if it has already resynced from a restarted node.
+        - failover and replace_host roles - The summary is also shown if Ansible ends
+          the run in ``failover_after_tasks``, ``failover_failure_tasks`` or ``replace_host_stop_sentinel_tasks``.
+        - failover, drain - If the replica to promote crashes during ``SENTINEL FAILOVER``
+          and comes back empty, a distant run no longer lets Sentinel promote it,
+          which could cost all data. The run promotes another replica that has every
+          write, or makes the old master the master again.
+        - failover, drain - a client that was disconnected before any of its writes
+          was refused, such as ioredis from Redis 7.2 on, no longer stays at the old
+          master if its DNS name or virtual address follows late. The run gives busy
+          writers up to half a second to show up on either master, so it also no longer
+          reports them as missing too early.
+        - failover, drain - if every Sentinel refuses the failover because the target
+          has just restarted as an empty master, the run rolls back. It used to leave
+          the old master following that node, which erased the data.
+        - health_check, status - If all Sentinels answer but do not reach each other,
+          the check ``quorum`` says so once, and no longer advises starting one.
+        - playbooks - A refused run no longer prints the private key ``defer_remedy``.
+        - recover - If the master dies in its third start and no replica is current,
+          the run ends at once, names the restarts, and says to keep it stopped. It
+          used to wait, and then advise another start.
+        - roles, playbooks - a number as a key in a file of variables no longer causes
+          a Python error.
+        - rolling - a default service that a host neither has nor needs is left out,
+          so Sentinels may run on hosts of their own.
+        - rolling - a run that stops says only of its switchovers that they lost no
+          write.
+        - rolling role - If a host becomes unreachable, Ansible rejects a task file,
+          or the operator presses Ctrl-C, the run still ends with its summary, the
+          failback and the command to resume.
+        - rolling, move_back - errors about the state file show its path.
+        - status, recover - A Sentinel in TILT no longer counts for the quorum that
+          replaces a dead master. The advice names TILT, and ``recover`` steps in.
+        - status, recover - The warning that Sentinel may promote a stale replica
+          now also considers priorities that a killed run has left raised.
+      minor_changes:
+        - Commands start faster, because modules on the controller keep their bytecode
+          in ``~/.ansible/redis_ha_bytecode``. You can delete that folder at any time.
+          Build AWX's image again to get the same gain there.
+        - The refusal of a misspelt host names the nearest host of the inventory.
+        - cordon, failover and forget roles - A task that only plans says so, and
+          the task of the last hook names its variable.
+        - failover, drain - if writers were not seen on the new master, a note says
+          how to close their connections once more.
+        - failover, drain - the plan's table of clients and the manual know valkey-glide
+          and valkey-go.
+        - failover, drain, status_info - a plan that expects a write pause of over
+          a second says why.
+        - playbooks - a warning says that ``--limit`` only selects the deployment,
+          if a node outside the limit changes roles.
+        - rolling - the plan and the report warn of what may fail on a host, such
+          as ``become``, a missing Python or package, a service that does not start
+          at boot, or a login that ends on another host's machine.
+        - rolling role - A host without a master needs three module processes fewer.
+        - rolling role - The tasks are named after what they do, and a run prints
+          about a fifth fewer lines. A task reports ``changed`` only for a change
+          on a server or host, no longer for progress in the state file.
+        - rolling, drill and move_back roles - an inventory of DNS names needs no
+          ``ansible_host``. Names are resolved only if the run would otherwise be
+          refused.
+        - status_info - the warning ``refused_clients`` reports writes that a replica
+          is refusing now. It does not trigger ``fail_on``. If a replica has refused
+          any write since its start, the status takes up to 1.5 s longer.
+      release_summary: A rolling maintenance checks its hosts and task files before
+        anything moves, and says how to resume wherever it stops. Deployments with
+        a read-only ``redis.conf`` get a green switchover, and commands start faster.
+        Some runs that used to fail halfway are now refused in the plan, so read ``docs/guides/upgrade.md``.
+    fragments:
+      - clients.yml
+      - outage.yml
+      - plan.yml
+      - read_only.yml
+      - restarted_target.yml
+      - screen.yml
+      - start.yml
+      - summary.yml
+      - targets-and-names.yml
+    release_date: '2027-01-04'
