@@ -78,9 +78,19 @@ def test_rolling_maintenance_on_read_only_files_loses_no_write_and_leaves_them_a
             environment=environment,
         )
         assert run.succeeded, run.stdout
+        assert "may restart as a second master" in run.stdout.partition("hosts are done")[0]
         assert restarter.started_with[old] is None, "it came back as a second master"
         assert [node.command("ROLE")[0] for node in three.nodes()].count("master") == 1
         assert {node: node.config_path.read_text() for node in three.nodes()} == files
         written = writers.end()["mymaster"]
         with three.master().client() as client:
             assert (written.lost(client), bool(written.acknowledged)) == (0, True)
+
+
+def test_precheck_playbook_stops_on_read_only_files_if_asked_to_test_them(workspace):
+    with Deployment() as deployment, read_only_files(deployment, LAYOUTS[0]):
+        status, output = workspace.type(
+            f"ansible-playbook redis_ha.sentinel.precheck -e sentinels={deployment.sentinel_addresses[0]}"
+            " -e master_name=mymaster -e precheck_check_config_writable=true"
+        )
+    assert (status, "node_config_writable" in output) == (2, True), output

@@ -138,6 +138,20 @@ def _findings(answer: Answer) -> Iterator[str]:
         yield f"cannot keep pending edits of its configuration, so a switchover may erase them: {why}"
 
 
+def unsaved_role_warnings(groups: Iterable[MasterGroup], answers: Iterable[Answer], hosts: Sequence[str]) -> list[str]:
+    """Warn if a node on one of ``hosts`` has no configuration file, or one that it may not replace."""
+    found = {answer.item.host for answer in answers if answer.files("read_only")}
+    # A node that does not answer reports neither a file nor a process.
+    found |= {node.host for group in groups for node in group.nodes if node.process_id and not node.config_file}
+    affected = [host for host in hosts if host in found]
+    warning = (
+        f"On {abridged(affected)}, a node cannot save its role in a file, so it may restart as a second master."
+        " The run then demotes it, but writes that have reached it are lost."
+        " Give it a file that it can write, or first stop the clients that do not ask Sentinel."
+    )
+    return [warning] if affected else []
+
+
 def left_out(groups: Iterable[MasterGroup], hosts: Sequence[str], moving: Sequence[str]) -> list[str]:
     """Return a warning for each host outside the maintenance on which a switchover would erase edits of redis.conf.
 

@@ -22,7 +22,7 @@ from ..._records.health import Health, MasterView, root_causes
 from ..._records.parser import Names, parse
 from ..checks import CURED_BY_A_MOVE
 from .blocked_replicas import Repair, plan_repairs, read_blockers, reopen_hosts
-from .edits import Answer, calls, checksums, left_out, survey
+from .edits import Answer, calls, checksums, left_out, survey, unsaved_role_warnings
 from .order import (
     MasterGroup,
     RefusalError,
@@ -168,6 +168,7 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
     warnings = [*_warn_of_failing_starts(inputs), *refused_writes(inputs.masters, groups, in_turn)]
     warnings += [*warn_of_unmatched_sentinels(groups), *(repair.warning for repair in repairs)]
     warnings += [f"Warning: {obstacle}" for obstacle in shared_machine_obstacles(groups, in_turn)]
+    doubts += unsaved_role_warnings(groups, inputs.answers, in_turn)
     doubts += limit_warnings(groups, in_turn, inputs.selected)
     return {
         **nothing,

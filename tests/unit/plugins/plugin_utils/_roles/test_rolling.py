@@ -1162,6 +1162,25 @@ def test_plan_names_files_that_the_server_may_not_replace(access: str) -> None:
     ]
 
 
+@pytest.mark.parametrize(
+    ("node", "seen", "wanted", "is_warned"),
+    [
+        ({}, "kept 1 /a", "", False),
+        ({}, "read_only /a", "", True),
+        ({"config_file": ""}, "", "", True),
+        ({"config_file": ""}, "", "redis-1", False),
+        ({"config_file": "", "process_id": 0}, "", "", False),
+    ],
+)
+def test_plan_warns_that_a_node_which_cannot_save_its_role_may_restart_as_a_second_master(
+    node, seen, wanted, is_warned
+):
+    masters = with_files()
+    masters["shop"]["nodes"][1].update(node)
+    found = plan(asked(masters, wanted=wanted, answers=[answer("redis-2", seen)]))
+    assert [note.partition(",")[0] for note in found["notes"] if "second master" in note] == ["On redis-2"] * is_warned
+
+
 def test_plan_checks_selected_hosts_and_reports_where_pending_config_edits_are_kept() -> None:
     look = {"action": "look", "arguments": "look '/etc/my redis.conf' 7 ''", "files": "/etc/my redis.conf"}
     assert plan(asked(with_files(), wanted="redis-2"))["calls"] == [{"host": "redis-2", **look}]
