@@ -1044,7 +1044,8 @@ releases:
       breaking_changes:
         - If no node may write its ``redis.conf``, a switchover or recovery now succeeds
           with a warning, as it does for nodes without a file. It used to end as ``incomplete``.
-          To stop on such files, set ``precheck_check_config_writable``.
+          To stop on such files, set ``precheck_check_config_writable``. Before a rolling
+          maintenance or a recovery, run the playbook ``precheck`` with it.
         - drill - a dry run logs in to the master's host, and fails if it cannot.
           Restore the access, or set ``drill_host``.
         - failover, drain - a target on a host to avoid or drain is refused with ``target_avoided``
@@ -1124,7 +1125,8 @@ releases:
           if a node outside the limit changes roles.
         - rolling - the plan and the report warn of what may fail on a host, such
           as ``become``, a missing Python or package, a service that does not start
-          at boot, or a login that ends on another host's machine.
+          at boot, a login that ends on another host's machine, or a node that may
+          restart as a second master.
         - rolling role - A host without a master needs three module processes fewer.
         - rolling role - The tasks are named after what they do, and a run prints
           about a fifth fewer lines. A task reports ``changed`` only for a change
