@@ -8,8 +8,11 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Collection, Mapping
 from typing import Any
+
+from ansible.errors import AnsibleError
 
 from ...module_utils._model.notes import warning
 from .._common.dns import look_up
@@ -57,12 +60,21 @@ def _hosts_of(nodes: set[str], limit: Collection[str], task_vars: Mapping[str, A
     inventory, own = Inventory(task_vars), next(iter(limit))
     around = sorted((hosts for hosts in task_vars["groups"].values() if own in hosts), key=len)
     found: dict[str, str] = {}
-    seen: set[str] = set()
+    seen: dict[str, list[str]] = {}
     for members in (limit, *around):
         if not (left := nodes - found.keys()):
             break
-        hosts = {host: [*inventory.addresses(host, templar), host] for host in members if host not in seen}
-        seen.update(hosts)
-        resolved = resolved_hosts(hosts, [node for node in left if not host_of(node, hosts)], look_up)
+        hosts = {host: _addresses(inventory, host, templar) for host in members if host not in seen}
+        seen |= hosts
+        unmatched = [node for node in left if not host_of(node, hosts)]
+        # If DNS does not know the selected host, the inventory has aliases, and each further name may cost seconds.
+        resolved = resolved_hosts(hosts, unmatched, look_up) if unmatched and look_up(seen[own][:1]) else {}
         found |= {node: host for node in left if (host := host_of(node, hosts) or host_of(node, resolved))}
     return found
+
+
+def _addresses(inventory: Inventory, host: str, templar: Any) -> list[str]:
+    # Another environment may have a vault whose password this run lacks. The master has already moved by now.
+    with contextlib.suppress(AnsibleError):
+        return [*inventory.addresses(host, templar), host]
+    return []

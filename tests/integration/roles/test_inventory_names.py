@@ -106,6 +106,14 @@ def test_limit_is_warned_of_only_for_the_nodes_that_change(own):
     assert (ended.status, "only selects" in of_failover, ONLY_SELECTS.format("east3") in of_drain) == (0, False, True)
 
 
+@pytest.mark.ci
+def test_switchover_under_a_limit_needs_no_vault_password_of_another_environment(own):
+    own.write("group_vars/west/vault.yml", "$ANSIBLE_VAULT;1.1;AES256\n3030\n")
+    zone = own.write("zone", "[zone]\neast1\nwest1\n")
+    ended = own.type(f"ansible-playbook -i hosts -i {zone} redis_ha.sentinel.failover --limit east1 -e target=east3")
+    assert (ended.status, ended.moves, ONLY_SELECTS.format("east2, east3") in ended.text) == (0, 1, True), ended.text
+
+
 def test_keys_that_are_no_names_are_ignored(own):
     own.write("extra.yml", "8080: web\ntrue: yes\ntarget: east1\n")
     own.write("host_vars/localhost.yml", "443: tls\n")
