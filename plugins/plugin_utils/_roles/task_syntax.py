@@ -106,8 +106,9 @@ class TaskReader:
                 yield fault._replace(is_reached=fault.is_reached and action == "import_tasks")
         else:
             yield from self._in_module_task(files[-1], task, str(full_name))
-            if action in _SOURCE_FOLDERS and not arguments.get("remote_src"):
-                yield from self._missing_source(files, str(arguments.get("src") or ""), _SOURCE_FOLDERS[action])
+            # A value of the vault is no str, and cannot be decrypted here.
+            if action in _SOURCE_FOLDERS and isinstance(arguments.get("src"), str) and not arguments.get("remote_src"):
+                yield from self._missing_source(files, arguments["src"], _SOURCE_FOLDERS[action])
 
     def _missing_source(self, files: Sequence[str], name: str, below: str) -> Iterator[Fault]:
         if name and "{" not in name and not any(map(os.path.exists, self._places(files, name, below))):

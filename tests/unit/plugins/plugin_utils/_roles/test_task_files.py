@@ -56,6 +56,7 @@ FILES = {
     "nothing": ("---\n", "", ""),
     "an empty entry": ("-\n- debug:", "", ""),
     "a vault": ("$ANSIBLE_VAULT;1.1;AES256\n6162\n", "", ""),
+    "a source from the vault": ('- copy: {src: !vault "$ANSIBLE_VAULT;1.1;AES256\\n6162", dest: /a}', "", ""),
     "other forms": (
         """
 - action: "{{ manager }} name=redis"
