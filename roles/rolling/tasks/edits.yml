@@ -24,7 +24,7 @@
     ansible_incus_host: "{{ hostvars[__rolling_file_host].ansible_incus_host | default(__rolling_address) }}"
     __rolling_address: "{{ hostvars[__rolling_file_host].ansible_host | default(__rolling_file_host) }}"
     __rolling_file_host: "{{ __rolling_name | default(inventory_hostname) }}"
-  become: true
+  become: "{{ item.become | default(true) }}"
   check_mode: false # In check mode it only looks.
   register: __rolling_edits
   changed_when: __rolling_edits.stdout | default('') is search('(?m)^written ')

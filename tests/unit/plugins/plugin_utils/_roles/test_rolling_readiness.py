@@ -112,6 +112,12 @@ def test_node_that_is_stopped_during_the_plan_still_has_its_edits_kept_later() -
     assert NODE in found["edits"]["hosts"]
 
 
+@pytest.mark.parametrize(("maintenance", "becomes"), [("restart", True), ("/a.yml", False)])
+def test_host_without_files_is_asked_with_become_only_if_its_maintenance_needs_that(maintenance, becomes) -> None:
+    (call,) = planned(SENTINEL, {"maintenance": maintenance}, has())["calls"]
+    assert call["become"] is becomes
+
+
 def test_errors_about_the_state_file_show_its_path() -> None:
     begun = plan(asked(SITE))["state"]
     for more in ({"state": "{"}, {"state": "unreadable"}, {"maintenance": "reboot"}, {"now": "2027-01-01T00:00:00Z"}):
