@@ -269,7 +269,7 @@ def test_script_tells_which_services_and_which_python_the_host_has(tmp_path: Pat
     questions = "--python /no/python --service redis --service redis-server look"
     shell = shell_with_services(tmp_path, "redis")
     done = subprocess.run([shell, SCRIPT, *questions.split()], capture_output=True, text=True, check=True)
-    assert set(done.stdout.splitlines()) == {
+    assert {line for line in done.stdout.splitlines() if not line.startswith("host address ")} == {
         "host seen yes",
         "host no_python yes",
         "host systemd yes",

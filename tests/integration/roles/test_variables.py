@@ -19,6 +19,7 @@ from lab.runners.manual_pages import code_blocks, documented_command, replace_ex
 from lab.runners.modules import run_module
 from lab.runners.playbooks import awx_extra_vars_yaml
 from lab.servers.ports import PortReservation
+from lab.sites.host_maintenance import shell_with_services
 
 pytestmark = pytest.mark.timeout(600)
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
@@ -45,6 +46,12 @@ def inventory(workspace, folder, **group_vars):
     (folder / "hosts.ini").write_text(f"[redis]\n{hosts}")
     (folder / "group_vars/all.json").write_text(json.dumps({"report_directory": str(workspace.reports), **group_vars}))
     return f"-i {folder}/hosts.ini"
+
+
+def login(folder):
+    """The variables with which the plan of a restart can log in to each host, and finds its services."""
+    shell = shell_with_services(folder, "redis-server", "redis-sentinel")
+    return {"ansible_connection": "local", "ansible_become": False, "ansible_shell_executable": str(shell)}
 
 
 def extra(folder, **variables):
@@ -91,7 +98,9 @@ def test_blank_awx_survey_answers_count_as_unset(site, workspace, tmp_path, play
     }
     answers = {**dict.fromkeys(("sentinels", *BLANK_ANSWERS[playbook]), ""), "report_title": "0012345"}
     (tmp_path / "answers.yml").write_text(awx_extra_vars_yaml({**answers, **needed[playbook]}))
-    hosts = inventory(workspace, tmp_path, sentinels=site.sentinel_addresses, report_directory=str(tmp_path))
+    hosts = inventory(
+        workspace, tmp_path, sentinels=site.sentinel_addresses, report_directory=str(tmp_path), **login(tmp_path)
+    )
     status, output = play(workspace, playbook, hosts, f"-e @{tmp_path}/answers.yml --check")
     assert status == 0, output
     (report,) = tmp_path.glob("*.md")
@@ -160,7 +169,7 @@ def test_playbooks_acting_on_all_masters_ignore_master_name_with_warning(site, w
         "rolling_maintenance": {"rolling_maintenance_tasks": "restart", "rolling_report": False},
     }
     given = extra(tmp_path, sentinels=site.sentinel_addresses, master_name="shop", **needed[playbook])
-    status, output = play(workspace, playbook, inventory(workspace, tmp_path), given, "--check")
+    status, output = play(workspace, playbook, inventory(workspace, tmp_path, **login(tmp_path)), given, "--check")
     assert status == 0, output
     assert f"[WARNING]: The playbook {playbook} ignores master_name" in output
 
