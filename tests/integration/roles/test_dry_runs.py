@@ -128,6 +128,7 @@ def test_restart_runs_if_the_users_first_tasks_install_the_missing_service(site:
     assert (run.succeeded, site.restarter.restarted) == (True, ["127.0.0.6"]), run.stdout
 
 
+@pytest.mark.ci
 def test_dry_run_reads_variables_of_the_play_and_only_warns_of_what_may_go_well(site: Site) -> None:
     given = {"rolling_services": "{{ units | default(['redis-server']) }}", "rolling_packages": ["no-such-package"]}
     site.file("site.yml", json.dumps([{"import_playbook": "redis_ha.sentinel.rolling_maintenance", "vars": given}]))

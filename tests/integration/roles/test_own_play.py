@@ -85,6 +85,7 @@ def test_start_at_task_still_selects_deployment_by_limit(own):
 # ---- every host counts -----------------------------------------------------------------------------------------------
 
 
+@pytest.mark.ci
 def test_one_switchover_moves_master_off_all_hosts_of_serial_batch(own):
     told = show("RESULT", "failover_result.msg is search('was moved')", "report_files.html is file")
     ended = own.run(play(role_task("failover"), told, serial=2, vars={"failover_avoid": LEAVE}))
@@ -197,6 +198,7 @@ def test_when_condition_on_current_master_is_refused_or_warned_except_on_include
     assert (ended.status, ended.moves, "on include_role" in ended.text) == (0, 1, True)
 
 
+@pytest.mark.ci
 def test_hooks_run_once_and_share_registered_variables_with_all_hosts(own):
     own.write("hook.yml", [{"command": "echo 4711", "register": "silence"}, show("HOOK", "1")])
     ended = own.run(
@@ -232,6 +234,7 @@ def test_role_refuses_unprefixed_safety_variables_and_warns_about_unprefixed_tar
     assert (ended.status, own.east.master().host[-1], "takes failover_target" in ended.text) == (0, "1", True)
 
 
+@pytest.mark.ci
 def test_playbook_does_not_leak_localhost_variables_into_later_plays(own):
     own.write("host_vars/localhost", {"colour": "red", "precheck_min_fit_replicas": "{{ wanted }}", "wanted": 2})
     own.write("roles/paint/defaults/main.yml", {"colour": "green"})

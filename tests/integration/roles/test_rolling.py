@@ -242,6 +242,7 @@ exec {python} "$@"
 """
 
 
+@pytest.mark.ci
 def test_a_host_stays_up_if_the_drain_was_killed(fleet: Deployment, workspace: Workspace, tmp_path: Path) -> None:
     """A module that was killed says nothing, and its masters may still be on the host."""
     python = tmp_path / "python"

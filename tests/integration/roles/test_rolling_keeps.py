@@ -263,6 +263,7 @@ def test_templated_ansible_host_is_resolved_separately_for_each_host(workspace: 
     ]
 
 
+@pytest.mark.ci
 def test_refused_drain_restores_config_edits_and_is_not_reported_again_on_resume(
     workspace: Workspace, tmp_path: Path
 ) -> None:

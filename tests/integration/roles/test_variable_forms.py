@@ -145,6 +145,7 @@ def test_literal_templated_and_vaulted_extra_vars_override_inventory(workspace, 
     assert_nothing_is_dropped(probes[0])
 
 
+@pytest.mark.ci
 def test_null_option_counts_as_unset_and_undefined_or_circular_template_is_refused(workspace, tmp_path):
     (tmp_path / "extra.yml").write_text(json.dumps(dict.fromkeys(WRITTEN)))
     hosts = {

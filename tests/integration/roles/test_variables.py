@@ -64,6 +64,7 @@ def play(workspace, name, *words, **environment):
     return status, " ".join(output.split())
 
 
+@pytest.mark.ci
 def test_expected_master_templated_from_hostvars_is_enforced(site, workspace, tmp_path):
     old, (avoided, wanted) = site.master("shop"), site.replicas("shop")
     address = "{{{{ hostvars['{}'].ansible_host }}}}".format
@@ -121,6 +122,7 @@ HOOK = """
 """
 
 
+@pytest.mark.ci
 def test_hooks_see_effective_options_under_prefixed_role_variable_names(site, workspace, tmp_path):
     master = site.master("shop")
     of_the_inventory = {
