@@ -88,6 +88,7 @@ def test_rare_writer_behind_a_late_name_is_freed_by_the_command_in_the_result(mo
             with pytest.raises(ReadOnlyError):
                 writer.incr("visits")
             name.redirect(old.address, new.address)
+        assert "CLIENT KILL" in str(result["notes"]), result
         ((command, address),) = re.findall(r"send (CLIENT KILL TYPE \w+) to ([\d.:]+)", str(result["notes"]))
         deployment.process(address).command(*command.split())
         assert writer.incr("visits") == 2

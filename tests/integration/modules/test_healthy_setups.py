@@ -106,7 +106,10 @@ def complaints_now(deployment: Deployment, options: dict[str, Any]) -> list[Any]
     asked = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", **options}
     plan = run_module("failover", **asked, check_mode=True)
     findings = run_module("status_info", **asked)["masters"]["mymaster"]["findings"]
-    return [*findings, *plan["notes"], *([plan["msg"]] if plan["outcome"] != "planned" else [])]
+    # Before Redis 6.2, that setting does lengthen the pause.
+    is_old = deployment.server.version < (6, 2, 0)
+    notes = [it for it in plan["notes"] if not (is_old and "over a second" in it and "min-replicas-to-write" in it)]
+    return [*findings, *notes, *([plan["msg"]] if plan["outcome"] != "planned" else [])]
 
 
 def complaints_by_seed(deployment: Deployment, seeds: Iterable[int]) -> dict[int, list[Any]]:

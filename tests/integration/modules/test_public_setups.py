@@ -40,7 +40,6 @@ class FirstRun:
 
 NO_FILE = FirstRun("config_file", remaining="config_file")
 SHORT_DOWN_AFTER = FirstRun("pause_budget", remaining="pause_budget")
-READ_ONLY_FILE = FirstRun(fixes="rewrite_config", outcomes="planned incomplete unchanged switched")
 EXPECTED = {
     "role-announces-names": FirstRun(),
     "role-min-replicas": FirstRun(),
@@ -50,14 +49,14 @@ EXPECTED = {
     "compose-published-ports": FirstRun(
         "config_file replica takeover_settings", "replica-read-only", remaining="config_file"
     ),
-    "kubernetes-master-service": READ_ONLY_FILE,
+    # Only the master can write its file.
+    "kubernetes-master-service": FirstRun(fixes="rewrite_config", outcomes="planned incomplete unchanged switched"),
     "kubernetes-pod-names": NO_FILE,
     "kubernetes-pod-addresses": SHORT_DOWN_AFTER,
-    "valkey-role-mounted-file": READ_ONLY_FILE,
+    "valkey-role-mounted-file": FirstRun(),
     "valkey-chart-no-masterauth": FirstRun(
         "announced_name replication_login takeover_settings",
-        "masterauth replica-announce-ip rewrite_config",
-        READ_ONLY_FILE.outcomes,
+        "masterauth replica-announce-ip",
     ),
     "valkey-compose-short-timeout": NO_FILE,
 }
