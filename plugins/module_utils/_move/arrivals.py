@@ -28,6 +28,8 @@ RECENT_WRITE_S = 60
 """A connection that has been idle for longer does not count as a writer."""
 MOST_LISTED_AGAIN = 1000
 """With more connections than this, repeating ``CLIENT LIST`` would slow the new master down."""
+_OWN_COMMANDS = ("client", "config", "replicaof", "slaveof")
+"""What this run may have sent last on another connection. A drain has several, and not all of them have a name."""
 
 Key = tuple[str, str, str]
 """The host, user and library of a connection."""
@@ -93,10 +95,12 @@ class Arrivals:
             rows = other_connections(node, ANSWER_S)[1]
         except ServerError:
             return None  # The run reports that it does not know who has arrived.
-        # A health check names no library.
-        return Counter(
-            self._key(it) for it in rows if may_write(it) and (it.library or it.command not in HANDSHAKE_COMMANDS)
-        )
+        # Neither a health check nor this run names a library.
+        return Counter(self._key(it) for it in rows if may_write(it) and (it.library or _is_traffic(it.command)))
 
     def _key(self, row: ClientRow) -> Key:
         return row.host, row.user, row.library if self._by_library else ""
+
+
+def _is_traffic(command: str) -> bool:
+    return command not in HANDSHAKE_COMMANDS and command.partition("|")[0] not in _OWN_COMMANDS
