@@ -31,4 +31,4 @@ def test_documented_make_command_runs_small_subset_of_integration_tests(tmp_path
     )
     assert ran.returncode == 0, ran.stdout[-4000:] + ran.stderr[-4000:]
     (line,) = [line for line in ran.stdout.splitlines() if re.search(r" in \d+\.\d+s\b", line)]
-    assert re.match(r"[1-9] passed in ", line.strip("= ")), line
+    assert re.match(r"[1-9] passed, \d+ deselected\b", line.strip("= ")), line
