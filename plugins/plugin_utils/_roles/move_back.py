@@ -77,7 +77,9 @@ def with_failures_marked(drains: Result) -> dict[str, Any]:
     """Return the loop result of the drains as it would be without the task's ``failed_when``."""
     results = [{**it, "failed": True} if it.get("error") else it for it in drains.get("results", ())]
     failed = {"failed": True, "msg": "One or more items failed", "results": results}
-    return {**drains, **failed} if any(it.get("error") for it in results) else dict(drains)
+    # An empty loop has this key, and ansible-core 2.22 warns whenever its value is read.
+    own = {key: drains[key] for key in drains if key != "skipped_reason"}
+    return own | failed if any(it.get("error") for it in results) else own
 
 
 def with_moves_within_hosts(drains: Result, within: Result) -> dict[str, Any]:
