@@ -15,7 +15,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context im
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.queries.settling import NodeStates, notice_silence
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.values import SentinelPoll, SentinelReply
 from unit.builders import L0, L2, NAME, OM, R, S, master_entry
-from unit.faults import Fault
+from unit.faults import Fault, text
 from unit.runs import assert_never_split, killed, masters, named, prefer, run
 from unit.world import World
 
@@ -401,6 +401,17 @@ def test_far_run_promotes_another_replica_if_target_comes_back_empty_during_the_
     assert result["lossless"] is (follows is not None)
     assert f"this run promoted {S} instead of {R}" in result["notes"]
     assert_never_split(world)
+
+
+@pytest.mark.parametrize(("replicas", "master"), [((R,), OM), ((R, S), S)], ids=["one replica", "two replicas"])
+def test_far_run_points_a_target_that_came_back_as_a_master_to_the_node_that_will_have_the_data(replicas, master):
+    world = far_world(replicas=replicas)
+    restart_empty_at_the_trigger(world, 0.0, None)
+    run(world, target=R)
+    sent = [(server, text(it)) for _at_s, server, commands in world.exchanges for it in commands]
+    later = sent[[it for _server, it in sent].index(f"SENTINEL FAILOVER {NAME}") :]
+    orders = [it for server, it in later if server == R and it.startswith("REPLICAOF")]
+    assert orders[0] == f"REPLICAOF {master.host} {master.port}"
 
 
 @pytest.mark.parametrize("is_crash", [True, False], ids=["crash", "false alarm"])
