@@ -1090,6 +1090,8 @@ releases:
           the old master following that node, which erased the data.
         - health_check, status - If all Sentinels answer but do not reach each other,
           the check ``quorum`` says so once, and no longer advises starting one.
+        - move_back - a failback within one host no longer causes a deprecation warning
+          on ansible-core 2.22.
         - playbooks - A refused run no longer prints the private key ``defer_remedy``.
         - recover - If the master dies in its third start and no replica is current,
           the run ends at once, names the restarts, and says to keep it stopped. It
