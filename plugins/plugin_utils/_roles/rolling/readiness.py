@@ -80,7 +80,7 @@ def with_questions(
         words = ["--python", "" if own.python.startswith("auto") else own.python.partition(" ")[0]]
         words += [word for name in services for word in ("--service", name)]
         words += [word for name in packages for word in ("--package", name)]
-        # Up to ansible-core 2.18, a failure of become hides the answers of all hosts, so it is not risked in vain.
+        # Up to ansible-core 2.18, a failure of become hides the answers of all hosts, so use it only if needed.
         bare = {"host": host, "action": "look", "arguments": "look", "has_no_files": True, "become": own.needs_host}
         call = found.setdefault(host, bare)
         call["arguments"] = f"{shlex.join(words)} {call['arguments']}"
