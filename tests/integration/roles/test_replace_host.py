@@ -18,6 +18,7 @@ import redis
 from bench.light_writers import LightWriters
 from lab import Deployment
 from lab.faults.command_proxy import CommandFaultProxy
+from lab.faults.unwritable_config import LAYOUTS, read_only_files
 from lab.runners.manual_pages import documented_command, replace_example_addresses
 from lab.runners.modules import RunningModule, run_module
 from lab.runners.prompt import paused_at_confirmation
@@ -175,6 +176,21 @@ def test_a_dead_host_is_replaced_by_the_command_of_the_page(deployment, spares, 
     assert not any(
         it.startswith(C) for name in NAMES for sentinel in staying for it in listed_by_sentinel(sentinel, name)
     )
+
+
+@pytest.mark.timeout(900)
+def test_host_with_read_only_files_is_replaced_with_the_option_of_the_page(deployment, spares, workspace, tmp_path):
+    hook = tmp_path / "stop.yml"
+    hook.write_text(f"- ansible.builtin.command: kill {deployment.sentinels[0].pid}\n")
+    with read_only_files(deployment, LAYOUTS[0], [node for name in NAMES for node in deployment.nodes(name)]):
+        new = {name: spares.node(NEW) for name in NAMES}
+        spares.sentinel(NEW)
+        answers = {**words(deployment, new), "replace_host_stop_sentinel_tasks": str(hook)}
+        stopped = workspace.run("replace_host.yml", answers)
+        assert (stopped.succeeded, "rewrite_config=false" in stopped.stdout) == (False, True), stopped.stdout
+        run = workspace.run("replace_host.yml", {**answers, "rewrite_config": "false"})
+        assert run.artifacts["redis_ha_replace_host"]["replaced"] is True, run.stdout
+        assert all(moved_master(deployment, new, name) is new[name] for name in NAMES)
 
 
 def test_replace_host_plan_refuses_bad_input_and_unusable_servers_up_front(deployment, spares):

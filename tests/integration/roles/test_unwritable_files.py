@@ -7,9 +7,11 @@ from __future__ import annotations
 
 import re
 
+import pytest
+
 from bench.light_writers import LightWriters
 from lab import Deployment
-from lab.faults.unwritable_config import LAYOUTS, read_only_files, unwritable_files
+from lab.faults.unwritable_config import LAYOUTS, allow_rewrite, read_only_files, unwritable_files
 from lab.runners.modules import run_module
 from lab.runners.playbooks import Workspace
 from lab.sites.host_maintenance import DowntimeTracker, Restarter, managed_inventory, shorten_sentinel_info_period
@@ -58,7 +60,8 @@ def test_printed_failback_keeps_config_rewrite_when_some_configs_are_writable(de
     assert "rewrite_config" not in result["way_back"]
 
 
-def test_rolling_maintenance_on_read_only_files_loses_no_write_and_leaves_them_as_they_were(workspace, tmp_path):
+@pytest.mark.parametrize("is_remedied", [False, True], ids=["read-only", "made writable, as the warning says"])
+def test_rolling_maintenance_on_read_only_files_warns_and_loses_no_write(is_remedied, workspace, tmp_path):
     with (
         Deployment(host=("127.0.0.1", "127.0.0.2", "127.0.0.3"), down_after_ms=20_000) as three,
         read_only_files(three, LAYOUTS[0]),
@@ -68,6 +71,8 @@ def test_rolling_maintenance_on_read_only_files_loses_no_write_and_leaves_them_a
     ):
         shorten_sentinel_info_period(three.sentinels)
         old, files = three.master(), {node: node.config_path.read_text() for node in three.nodes()}
+        for node in three.nodes() if is_remedied else ():
+            allow_rewrite(node)
         inventory, environment = managed_inventory(tmp_path, three, restarter.url)
         given = {"sentinels": three.sentinel_addresses, "rolling_maintenance_tasks": "restart"}
         run = workspace.run(
@@ -78,10 +83,10 @@ def test_rolling_maintenance_on_read_only_files_loses_no_write_and_leaves_them_a
             environment=environment,
         )
         assert run.succeeded, run.stdout
-        assert "may restart as a second master" in run.stdout.partition("hosts are done")[0]
-        assert restarter.started_with[old] is None, "it came back as a second master"
+        assert ("may restart as a second master" in run.stdout.partition("hosts are done")[0]) is not is_remedied
+        assert (restarter.started_with[old] is not None) is is_remedied, "it came back as a replica"
         assert [node.command("ROLE")[0] for node in three.nodes()].count("master") == 1
-        assert {node: node.config_path.read_text() for node in three.nodes()} == files
+        assert is_remedied or {node: node.config_path.read_text() for node in three.nodes()} == files
         written = writers.end()["mymaster"]
         with three.master().client() as client:
             assert (written.lost(client), bool(written.acknowledged)) == (0, True)

@@ -54,6 +54,13 @@ def read_only_files(deployment: Deployment, layout: str, only: Sequence[Process]
         yield
 
 
+def allow_rewrite(node: Process) -> None:
+    """Give the folder and the file of the first of the `LAYOUTS` to the node's user."""
+    node.config_path.parent.chmod(0o755)
+    for path in () if os.geteuid() else (node.config_path.parent, node.config_path):
+        os.chown(path, _NOBODY, _NOBODY)
+
+
 def _without_permission(node: Process) -> tuple[str, ...]:
     if os.geteuid():
         node.config_path.parent.chmod(0o555)
