@@ -24,6 +24,8 @@ from ansible.playbook.task import Task
 from ansible.playbook.task_include import TaskInclude
 
 _SECTIONS = ("block", "rescue", "always")
+# Up to ansible-core 2.18, an import_playbook fails as soon as the file is loaded.
+_OF_A_PLAYBOOK = {"hosts", "import_playbook", "ansible.builtin.import_playbook"}
 _SOURCE_FOLDERS = {"template": "templates", "copy": "files"}
 
 
@@ -81,7 +83,7 @@ class TaskReader:
                 # The groups in module_defaults can be resolved only within a play.
                 yield from self._in_task(files, {key: it for key, it in task.items() if key != "module_defaults"})
             except AnsibleError as error:
-                yield _playbook(files[-1]) if "hosts" in task else Fault(_rejection(files[-1], task, error))
+                yield _playbook(files[-1]) if _OF_A_PLAYBOOK & set(task) else Fault(_rejection(files[-1], task, error))
             except (AttributeError, TypeError, ValueError):
                 # Ansible's classes are not made for use outside a play, so this proves nothing about the task.
                 continue

@@ -8,7 +8,9 @@ import subprocess
 import sys
 
 import pytest
+from ansible.release import __version__
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.task_files import find
+from packaging.version import Version
 
 from lab.checkout import CHECKOUT
 
@@ -129,7 +131,9 @@ def test_unknown_module_is_only_a_warning_if_it_may_still_be_found(
     assert (bool(found["rejected"]["after_tasks"]), not found["warnings"]) == (is_rejected, is_rejected)
 
 
-def test_failure_tasks_that_fail_only_when_they_run_are_not_rejected(examine, tmp_path):
+def test_failure_tasks_are_rejected_only_if_ansible_cannot_load_them(examine, tmp_path):
     (tmp_path / "page.yml").write_text("- import_playbook: other.yml")
     found = examine({"failure_tasks": "page.yml"}, "failover", [str(tmp_path)])
-    assert (found["rejected"], len(found["warnings"])) == ({"failure_tasks": ""}, 1)
+    can_load = Version(__version__).release >= (2, 19)
+    said = [found["rejected"]["failure_tasks"], *found["warnings"]]
+    assert ["is a playbook" in it for it in said] == ([False, True] if can_load else [True])
