@@ -119,13 +119,18 @@ def test_result_is_true_after_a_stall_until_sentinel_is_about_to_fail_over(momen
         def stall(_run: object) -> None:
             deployment.wait_for(is_overdue, 60, "a quorum to have seen a replica for 21 s")
 
+        def has_seen_a_master() -> bool:
+            # A Sentinel that has just taken up a new master may not be connected to it yet.
+            return all(it["role-reported"] == "master" and "disconnected" not in it["flags"] for it in rows())
+
         result = run_failover_with_hooks({moment: stall}, options(deployment, target=target.address))
         assert result["promotion"] == "program", result["promotion_reason"]
-        deployment.wait_for(lambda: all(it["role-reported"] == "master" for it in rows()), 60, "a fresh INFO")
-        has_stayed = all(it["flags"] == "master" and int(it["port"]) == target.port for it in rows())
-    assert has_stayed or not result["lossless"]
+        deployment.wait_for(has_seen_a_master, 60, "a fresh INFO")
+        seen = {(it["flags"], int(it["port"])) for it in rows()}
+    has_stayed = seen == {("master", target.port)}
+    assert has_stayed or not result["lossless"], seen
     # After its last check, the run can only report the failover.
-    assert has_stayed or moment == "promote"
+    assert has_stayed or moment == "promote", seen
 
 
 @pytest.mark.timed
