@@ -47,6 +47,13 @@ def test_attach_deprioritizes_new_replica_until_synced_and_listed_by_sentinels()
     assert not present(model)["changed"]
 
 
+def test_progress_of_attach_begins_with_the_replica_and_not_with_the_time():
+    job, said = with_a_new_server().job(), []
+    job.say = lambda _step, line: said.append(line)
+    attach(job, AttachRequest("m0", NEW))
+    assert any(line.startswith(f"{NEW} link_down") for line in said), said
+
+
 def test_attach_fails_on_stalled_full_resync_and_rerun_restores_priority():
     model = with_a_new_server()
     model.copy_s = 60

@@ -53,6 +53,7 @@ def test_change_missing_from_approved_plan_is_refused(role):
 def test_reboot_is_refused_when_only_restart_was_approved():
     plan = {"order": ["one"]}
     approved = planned_changes(window("rolling", plan, {"maintenance_tasks": "restart"}))
+    assert approved == ["maintain one", "use maintenance_tasks=restart"]
     assert "reboot" in review(window("rolling", plan, {"maintenance_tasks": "reboot"}, changes=approved), {})["refusal"]
 
 
@@ -82,5 +83,7 @@ def test_recovery_losing_more_writes_than_approved_is_refused_unless_plan_warned
     for approved, expected in (
         (planned_changes(window("recover", plan(5, growing))), is_refused),
         (STORED["recover"][1], False),
+        # A plan that was stored before an upgrade has this wording, and would lose its limit if the wording changed.
+        ([*STORED["recover"][1], "lose no more writes than c:1=5"], later_count > 5),
     ):
         assert bool(review(window("recover", plan(later_count, []), changes=approved), {})["refusal"]) is expected

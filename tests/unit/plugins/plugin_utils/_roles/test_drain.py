@@ -8,6 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.result import headline
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.progress import DrainFormatter
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.switchover import Drain
@@ -48,6 +49,11 @@ def result(*masters: dict[str, Any], **changes: Any) -> dict[str, Any]:
 
 
 REFUSED = master("b", "refused", msg="It lags. Wait.", remedy="Wait.")
+
+
+def test_drain_output_begins_with_the_whole_headline_of_the_module() -> None:
+    said = headline({"switched": 2, "refused": 1}, [A, B])
+    assert drain_lines(parse(Drain, result(REFUSED, msg=f"{said} More of it.")))[0] == said
 
 
 def test_drain_output_lists_switched_and_refused_masters() -> None:
