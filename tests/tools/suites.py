@@ -53,7 +53,7 @@ SCRIPTS = (
     ".ci/run",
     "molecule/failover/files/state.sh",
     "molecule/site/files/service.sh",
-    "roles/rolling/files/pending_edits.sh",
+    "roles/rolling/files/redis_ha_pending_edits.sh",
     "tests/tools/setup.sh",
 )
 """All shell scripts of the checkout."""

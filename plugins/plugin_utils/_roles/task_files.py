@@ -44,7 +44,7 @@ def find(options: Result, role: str, search_path: Sequence[str], playbooks: Sequ
     for option in missing:
         asked = str(options[option] or "")
         if not asked or (option == "maintenance_tasks" and asked in READY_MADE):
-            files[option] = asked and f"maintenance_{asked}.yml"
+            files[option] = asked and f"redis_ha_maintenance_{asked}.yml"
             continue
         places = list(
             dict.fromkeys(os.path.abspath(os.path.join(folder, os.path.expanduser(asked))) for folder in folders)

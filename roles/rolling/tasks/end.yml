@@ -18,7 +18,7 @@
   block:
     # The file fails first if hosts are left.
     - name: Move the masters back
-      ansible.builtin.include_tasks: give_back.yml
+      ansible.builtin.include_tasks: redis_ha_give_back.yml
       when: __rolling_options.give_back or __rolling_left | length > 0
       register: __rolling_last_steps
   rescue:

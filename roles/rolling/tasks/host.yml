@@ -3,7 +3,7 @@
 
 ---
 # Runs on each batch of hosts that are taken down together. A task that runs once for the batch never fails itself.
-# Instead, every host fails with the same message in the next stop.yml.
+# Instead, every host fails with the same message in the next redis_ha_stop.yml.
 - name: Read the options for this host
   redis_ha.sentinel.guard:
     role: rolling
@@ -29,7 +29,7 @@
       register: __rolling_visit
 
     - name: Copy the nodes' files, or write their roles
-      ansible.builtin.import_tasks: edits.yml
+      ansible.builtin.import_tasks: redis_ha_edits.yml
       vars:
         __rolling_calls: "{{ __rolling_visit.calls }}"
         __rolling_action: copy_or_set_role
@@ -47,7 +47,7 @@
       register: __rolling_visit
 
     - name: Run rolling_before_tasks, the remaining steps, and then rolling_maintenance_tasks
-      ansible.builtin.import_tasks: next.yml
+      ansible.builtin.import_tasks: redis_ha_next.yml
       vars:
         __rolling_phase: before
 
@@ -62,7 +62,7 @@
       register: __rolling_visit
 
     - name: Run rolling_after_tasks, and the remaining steps
-      ansible.builtin.import_tasks: next.yml
+      ansible.builtin.import_tasks: redis_ha_next.yml
       vars:
         __rolling_phase: after
   rescue:
@@ -92,7 +92,7 @@
         name: redis_ha.sentinel.window
 
     - name: Go on to rolling_failure_tasks
-      ansible.builtin.include_tasks: hook.yml
+      ansible.builtin.include_tasks: redis_ha_hook.yml
       vars:
         __rolling_stage: failure
       when: __rolling_options.failure_tasks | length > 0

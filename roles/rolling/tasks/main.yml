@@ -55,7 +55,7 @@
       become: false
 
     - name: Look at the nodes' files
-      ansible.builtin.import_tasks: edits.yml
+      ansible.builtin.import_tasks: redis_ha_edits.yml
       vars:
         __rolling_calls: "{{ (__rolling_asked | redis_ha.sentinel.decide('rolling_plan')).calls }}"
         __rolling_action: look
@@ -72,7 +72,7 @@
         defer_remedy: true
 
     - name: Get the plan approved
-      ansible.builtin.include_tasks: approval.yml
+      ansible.builtin.include_tasks: redis_ha_approval.yml
       when: __rolling_guard.approval.is_needed
 
     - name: Record the start of the maintenance

@@ -62,16 +62,16 @@ __rolling_batch:
   began_s: "{{ __rolling_start.began_s }}"
   edits: "{{ __rolling_start.edits }}"
   blocked_before: "{{ __rolling_start.blocked_before }}"
-# What is due after the latest steps. Before ansible-core 2.19, an import below next.yml evaluates this without the host's
+# What is due after the latest steps. Before ansible-core 2.19, an import below redis_ha_next.yml evaluates this without the host's
 # variables, so each of them has a default.
 __rolling_next: >-
   {{ 'stop' if __rolling_visit.stop | default('')
      else 'due_hook' if __rolling_visit.is_hook_due | default(false)
      else 'between_steps' if __rolling_visit.goes_on | default(true)
      else 'maintenance' if __rolling_phase == 'before' else 'nothing' }}
-__rolling_next_file: "{{ __rolling_maintenance_file if __rolling_next == 'maintenance' else __rolling_next ~ '.yml' }}"
+__rolling_next_file: "{{ __rolling_maintenance_file if __rolling_next == 'maintenance' else 'redis_ha_' ~ __rolling_next ~ '.yml' }}"
 __rolling_maintenance_file: >-
-  {{ __rolling_hooks.files.maintenance_tasks if __rolling_options.maintenance_tasks in ['restart', 'reboot', 'upgrade'] else 'hook.yml' }}
+  {{ __rolling_hooks.files.maintenance_tasks if __rolling_options.maintenance_tasks in ['restart', 'reboot', 'upgrade'] else 'redis_ha_hook.yml' }}
 
 # The names of the tasks that serve several steps. Ansible keeps a task's first name for all batches, unless the task is
 # included anew. So only included tasks have a name that depends on the host.

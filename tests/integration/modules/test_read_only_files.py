@@ -103,7 +103,7 @@ def test_rolling_maintenance_writes_no_role_into_a_file_that_the_node_cannot_cha
     with Deployment(replicas=0, sentinels=0) as deployment, read_only_files(deployment, layout):
         (node,) = deployment.nodes()
         before = node.config_path.read_text()
-        script = ["/bin/sh", CHECKOUT / "roles/rolling/files/pending_edits.sh"]
+        script = ["/bin/sh", CHECKOUT / "roles/rolling/files/redis_ha_pending_edits.sh"]
         said = [
             subprocess.check_output([*script, action, node.config_path, str(node.pid), "192.0.2.22 6379"], text=True)
             for action in ("look", "copy", "put_back")

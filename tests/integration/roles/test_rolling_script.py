@@ -19,7 +19,7 @@ from lab.checkout import CHECKOUT
 from lab.servers.replica_priority import priority
 from lab.sites.host_maintenance import shell_with_services
 
-SCRIPT = CHECKOUT / "roles/rolling/files/pending_edits.sh"
+SCRIPT = CHECKOUT / "roles/rolling/files/redis_ha_pending_edits.sh"
 MEGABYTE = 2**20
 
 

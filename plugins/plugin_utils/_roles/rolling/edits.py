@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Builds the calls of roles/rolling/files/pending_edits.sh, and parses their output.
+"""Builds the calls of roles/rolling/files/redis_ha_pending_edits.sh, and parses their output.
 
 A pending edit is a change to redis.conf that the server has not loaded yet. A switchover runs CONFIG REWRITE, which
 would erase it, so the script copies the file first and restores it afterwards.
@@ -24,7 +24,7 @@ from .order import MasterGroup, Node
 
 @dataclass(frozen=True)
 class Call:
-    """The host and arguments for one run of pending_edits.sh, which protects redis.conf edits from CONFIG REWRITE."""
+    """The host and arguments for one run of the script that protects redis.conf edits from CONFIG REWRITE."""
 
     host: str
     arguments: str
@@ -33,7 +33,7 @@ class Call:
 
 @dataclass(frozen=True)
 class Answer:
-    """The result on one host of pending_edits.sh, the script that protects redis.conf edits from CONFIG REWRITE.
+    """The result on one host of the script that protects redis.conf edits from CONFIG REWRITE.
 
     ``rc`` is ``None`` if the host was unreachable or become failed.
     """
@@ -51,15 +51,15 @@ class Answer:
         return self.item.host or "all hosts"
 
     def files(self, word: str) -> list[str]:
-        """Return the paths that pending_edits.sh printed as ``WORD PATH``, for a ``word`` such as ``copied``."""
+        """Return the paths that the script printed as ``WORD PATH``, for a ``word`` such as ``copied``."""
         return [line.partition(" ")[2] for line in self.stdout.splitlines() if line.startswith(f"{word} ")]
 
     def facts(self, word: str) -> list[str]:
-        """Return the values that pending_edits.sh printed about the host itself, as ``host WORD VALUE``."""
+        """Return the values that the script printed about the host itself, as ``host WORD VALUE``."""
         return [value for kind, value in self.pairs("host") if kind == word]
 
     def pairs(self, word: str) -> list[tuple[str, str]]:
-        """Return (value, path) from each output line ``WORD VALUE PATH`` of pending_edits.sh that begins with ``word``.
+        """Return (value, path) from each output line ``WORD VALUE PATH`` of the script that begins with ``word``.
 
         For example, the lines that begin with ``kept`` have a config file's checksum and path.
         """
@@ -76,7 +76,7 @@ class Answer:
 def calls(
     action: str, nodes: Iterable[Node], hosts: Collection[str], with_role: Collection[str] = ()
 ) -> list[dict[str, str]]:
-    """Build one call of pending_edits.sh for each of ``hosts``, covering the config files of its ``nodes``.
+    """Build one call of redis_ha_pending_edits.sh for each of ``hosts``, covering the config files of its ``nodes``.
 
     On the hosts in ``with_role``, the script also writes each node's current replication role into its file.
 
@@ -107,7 +107,7 @@ def checksums(answers: Iterable[Answer]) -> dict[str, str]:
 def survey(answers: Sequence[Answer], hosts: Sequence[str]) -> tuple[dict[str, Any], list[str]]:
     """Work out on which ``hosts`` edits of redis.conf can be protected from CONFIG REWRITE.
 
-    ``answers`` are the results of inspecting the files with pending_edits.sh. Return a dictionary with those ``hosts``
+    ``answers`` are the results of inspecting the files with the script. Return a dictionary with those ``hosts``
     and ``are_copied`` (whether a killed run has left backups), and the lines to print in the plan.
     """
     answers = [answer for answer in answers if not answer.item.has_no_files]

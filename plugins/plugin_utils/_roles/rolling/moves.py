@@ -85,7 +85,7 @@ def _with_dated_notes(move: Move) -> Move:
 def give_back(seen: Result) -> dict[str, Any]:
     """Compute the variables for the failback that ends a rolling maintenance.
 
-    The role ``move_back`` makes those switchovers and adds them to the history file. The script pending_edits.sh backs
+    The role ``move_back`` makes those switchovers and adds them to the history file. A script on the hosts backs
     up and restores redis.conf around them, so that CONFIG REWRITE erases no edits.
 
     Args:
@@ -95,7 +95,7 @@ def give_back(seen: Result) -> dict[str, Any]:
 
     Returns:
         ``finish``: the drains for an interrupted run. ``begun`` and ``ended``: the state before and after the moves.
-        ``copy`` and ``put_back``: the calls of pending_edits.sh. ``failure``: why the last of them have failed.
+        ``copy`` and ``put_back``: the calls of that script. ``failure``: why the last of them have failed.
     """
     record = read_record(seen.get("state"))
     places = {name: str(view.get("master") or "") for name, view in seen["masters"].items()}

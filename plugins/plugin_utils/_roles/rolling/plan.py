@@ -75,7 +75,7 @@ class PlanInput:
         state: The text of the state file.
         failure: Why the Sentinels could not be queried; empty if they could.
         health: The pre-check of each master.
-        answers: The results of inspecting each host and its redis.conf with pending_edits.sh.
+        answers: The results of inspecting each host and its redis.conf with redis_ha_pending_edits.sh.
     """
 
     maintenance: str

@@ -70,7 +70,7 @@ class Finding(NamedTuple):
 def with_questions(
     calls: Iterable[dict[str, str]], settings: Mapping[str, HostSettings], hosts: Sequence[str]
 ) -> list[dict[str, object]]:
-    """Extend the plan's ``calls`` of pending_edits.sh to ask each of ``hosts`` for what its maintenance needs."""
+    """Extend the plan's ``calls`` of the script to ask each of ``hosts`` for what its maintenance needs."""
     found: dict[str, dict[str, object]] = {call["host"]: dict(call) for call in calls}
     for host in filter(settings.__contains__, hosts):
         own = settings[host]

@@ -44,7 +44,7 @@ class Steps:
         store: Writes the state file. Returns why that has failed, or an empty text.
         show: Prints lines.
         now: The time in UTC.
-        calls: The runs of pending_edits.sh, which backs up or restores redis.conf, that are due before the next step.
+        calls: The runs of the script that backs up or restores redis.conf, which are due before the next step.
         just_seen: The topology, if the check has read it in this task and nothing has run since.
     """
 
@@ -90,7 +90,7 @@ class Steps:
         return step == "drain" or (step == "uncordon" and self._owns_cordon())
 
     def receive(self, results: Iterable[Result]) -> None:
-        """Raise ``StopError`` if the ``results`` of pending_edits.sh show a failed backup or restore of redis.conf."""
+        """Raise ``StopError`` if the ``results`` of the script show a failed backup or restore of redis.conf."""
         self._stop_for_edits(failures(parse(Answer, result) for result in results))
 
     def stopped_result(self) -> dict[str, Any]:

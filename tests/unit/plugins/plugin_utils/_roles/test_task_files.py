@@ -26,7 +26,10 @@ def test_hook_files_are_searched_in_play_working_and_playbook_directories(tmp_pa
     search_path = [str(CHECKOUT / "roles/failover"), str(tmp_path / "play")]
     found = find(options, "failover", search_path, [str(paths["site/site.yml"])])
     assert [found["files"][f"{name}_tasks"] for name in "abc"] == list(map(str, paths.values()))[:3]
-    assert (found["files"]["maintenance_tasks"], found["files"]["none_tasks"]) == ("maintenance_reboot.yml", "")
+    assert (found["files"]["maintenance_tasks"], found["files"]["none_tasks"]) == (
+        "redis_ha_maintenance_reboot.yml",
+        "",
+    )
     (missing,) = filter(None, found["missing"].values())
     assert missing.startswith("failover_plan_tasks: the file plan.yml was not found. Searched: ")
     assert str(tmp_path / "here/plan.yml") in missing

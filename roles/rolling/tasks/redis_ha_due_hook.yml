@@ -3,8 +3,8 @@
 
 ---
 - name: Run the hook
-  ansible.builtin.import_tasks: hook.yml
+  ansible.builtin.import_tasks: redis_ha_hook.yml
   when: __rolling_options[__rolling_stage ~ '_tasks'] | length > 0
 
 - name: Run the remaining steps
-  ansible.builtin.import_tasks: steps.yml
+  ansible.builtin.import_tasks: redis_ha_steps.yml

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 # Preserves pending edits in the nodes' redis.conf across a CONFIG REWRITE, which would restore the running values.
-#     pending_edits.sh [--python PATH] [--service NAME]... [--package NAME]... look|copy|put_back|set_role [FILE PID MASTER]...
+#     redis_ha_pending_edits.sh [--python PATH] [--service NAME]... [--package NAME]... look|copy|put_back|set_role [FILE PID MASTER]...
 # With the options, the plan asks in the same call for what the maintenance needs. Those answers begin with "host".
 # FILE and PID are as the node reports them. MASTER is "HOST PORT", or empty for the role that the node has saved.
 # The script never prints a value from a file. It is a shell script because the host may have no Python.

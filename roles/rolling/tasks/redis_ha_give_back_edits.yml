@@ -3,7 +3,7 @@
 
 ---
 - name: Copy the nodes' files, or put them back
-  ansible.builtin.import_tasks: edits.yml
+  ansible.builtin.import_tasks: redis_ha_edits.yml
 
 - name: Fail if pending edits could not be kept
   ansible.builtin.fail:

@@ -3,7 +3,7 @@
 
 ---
 - name: Make the calls that the steps have asked for
-  ansible.builtin.import_tasks: edits.yml
+  ansible.builtin.import_tasks: redis_ha_edits.yml
   vars:
     __rolling_calls: "{{ __rolling_visit.calls }}"
     __rolling_action: "{{ __rolling_visit.calls[0].action | default('put_back' if __rolling_visit.stop else 'copy') }}"

@@ -13,4 +13,4 @@
   register: __rolling_visit
 
 - name: Go on with what is due
-  ansible.builtin.import_tasks: next.yml
+  ansible.builtin.import_tasks: redis_ha_next.yml

@@ -14,4 +14,4 @@
       when: __rolling_stage != 'failure'
   rescue:
     - name: Save the error
-      ansible.builtin.import_tasks: task_failure.yml
+      ansible.builtin.import_tasks: redis_ha_task_failure.yml

@@ -3,7 +3,7 @@
 
 ---
 - name: Put the nodes' files back, also after a failure
-  ansible.builtin.import_tasks: due_edits.yml
+  ansible.builtin.import_tasks: redis_ha_due_edits.yml
 
 - name: Fail with the reason for the stop
   ansible.builtin.fail:

@@ -8,7 +8,7 @@
 - name: >-
     {{ __rolling_edit_names[__rolling_action] }}
   ansible.builtin.script:
-    cmd: pending_edits.sh {{ item.arguments }}
+    cmd: redis_ha_pending_edits.sh {{ item.arguments }}
     executable: /bin/sh # Ansible's temporary folder may be mounted noexec.
   loop: "{{ __rolling_calls }}"
   loop_control:

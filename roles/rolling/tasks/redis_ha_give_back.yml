@@ -27,7 +27,7 @@
       register: __rolling_topology
 
     - name: Copy the nodes' files
-      ansible.builtin.include_tasks: give_back_edits.yml
+      ansible.builtin.include_tasks: redis_ha_give_back_edits.yml
       vars:
         __rolling_calls: "{{ __rolling_give_back['copy'] }}"
         __rolling_action: copy
@@ -93,7 +93,7 @@
         __rolling_has_stored_intent: "{{ __rolling_intent.changed | default(false) }}"
 
     - name: Put the nodes' files back
-      ansible.builtin.include_tasks: give_back_edits.yml
+      ansible.builtin.include_tasks: redis_ha_give_back_edits.yml
       vars:
         __rolling_calls: "{{ __rolling_give_back.put_back }}"
         __rolling_action: put_back

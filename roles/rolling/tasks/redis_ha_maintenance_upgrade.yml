@@ -24,7 +24,7 @@
 
     # Some packages restart the server themselves. Others leave the old program running.
     - name: Restart the services
-      ansible.builtin.import_tasks: maintenance_restart.yml
+      ansible.builtin.import_tasks: redis_ha_maintenance_restart.yml
   rescue:
     - name: Save the error
-      ansible.builtin.import_tasks: task_failure.yml
+      ansible.builtin.import_tasks: redis_ha_task_failure.yml

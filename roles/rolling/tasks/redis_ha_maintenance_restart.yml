@@ -12,4 +12,4 @@
       loop: "{{ rolling_services | redis_ha.sentinel.name_list | reject('in', __rolling_start.skipped_services) | list }}"
   rescue:
     - name: Save the error
-      ansible.builtin.import_tasks: task_failure.yml
+      ansible.builtin.import_tasks: redis_ha_task_failure.yml

@@ -10,4 +10,4 @@
       become: true
   rescue:
     - name: Save the error
-      ansible.builtin.import_tasks: task_failure.yml
+      ansible.builtin.import_tasks: redis_ha_task_failure.yml
