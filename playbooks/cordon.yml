@@ -44,7 +44,7 @@
     # END generated
   tasks:
     - name: Read the inventory
-      ansible.builtin.import_tasks: tasks/select.yml
+      ansible.builtin.import_tasks: tasks/redis_ha_select.yml
 
 - name: Cordon hosts, or lift their cordon
   hosts: "{{ query('redis_ha.sentinel.play_hosts') }}"

@@ -49,7 +49,7 @@
     # END generated
   tasks:
     - name: Read the inventory
-      ansible.builtin.import_tasks: tasks/select.yml
+      ansible.builtin.import_tasks: tasks/redis_ha_select.yml
 
 - name: Move every master away from some hosts
   hosts: "{{ query('redis_ha.sentinel.play_hosts') }}"

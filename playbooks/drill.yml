@@ -48,7 +48,7 @@
     # END generated
   tasks:
     - name: Read the inventory
-      ansible.builtin.import_tasks: tasks/select.yml
+      ansible.builtin.import_tasks: tasks/redis_ha_select.yml
 
 - name: Test the automatic failover of a deployment that may be disrupted
   hosts: "{{ query('redis_ha.sentinel.play_hosts') }}"

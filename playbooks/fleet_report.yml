@@ -18,7 +18,7 @@
     __fleet_names: "{{ query('ansible.builtin.varnames', '^redis_ha_fleet_of_') }}"
   tasks:
     - name: Read the inventory
-      ansible.builtin.import_tasks: tasks/select.yml
+      ansible.builtin.import_tasks: tasks/redis_ha_select.yml
 
 - name: Write one report on many deployments
   hosts: "{{ query('redis_ha.sentinel.play_hosts') }}"

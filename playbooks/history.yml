@@ -52,7 +52,7 @@
     # END generated
   tasks:
     - name: Read the inventory
-      ansible.builtin.import_tasks: tasks/select.yml
+      ansible.builtin.import_tasks: tasks/redis_ha_select.yml
 
 - name: Show the history of moves
   hosts: "{{ query('redis_ha.sentinel.play_hosts') }}"

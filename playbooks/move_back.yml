@@ -46,7 +46,7 @@
     # END generated
   tasks:
     - name: Read the inventory
-      ansible.builtin.import_tasks: tasks/select.yml
+      ansible.builtin.import_tasks: tasks/redis_ha_select.yml
 
 - name: Move every master back to where it was
   hosts: "{{ query('redis_ha.sentinel.play_hosts') }}"

@@ -44,7 +44,7 @@
     # END generated
   tasks:
     - name: Read the inventory
-      ansible.builtin.import_tasks: tasks/select.yml
+      ansible.builtin.import_tasks: tasks/redis_ha_select.yml
 
 - name: Show masters, replicas and Sentinels, and their health
   hosts: "{{ query('redis_ha.sentinel.play_hosts') }}"

@@ -246,7 +246,7 @@ def calls(path: Path) -> list[tuple[str, dict[str, Any]]]:
 
 
 def test_failover_drain_and_check_roles_forward_module_options() -> None:
-    passed = {name: set(options) for name, options in calls(ROOT / "roles/failover/tasks/move.yml")}
+    passed = {name: set(options) for name, options in calls(ROOT / "roles/failover/tasks/redis_ha_move.yml")}
     assert passed == {"failover": set(FAILOVER) - {"align", *MOVE}}, "align has no effect"
     passed = {name: set(options) for name, options in calls(ROOT / "roles/drain/tasks/module.yml")}
     assert passed == {"drain": set(DRAIN) - set(MOVE)}
@@ -305,7 +305,7 @@ def test_generated_role_argument_specs_are_up_to_date() -> None:
 @pytest.mark.parametrize(
     "path",
     [
-        *(f"roles/{role}/tasks/{'main' if role == 'rolling' else 'run'}.yml" for role in ROLES),
+        *(f"roles/{role}/tasks/{'main' if role == 'rolling' else 'redis_ha_run'}.yml" for role in ROLES),
         "roles/rolling/tasks/host.yml",
         "playbooks/status.yml",
     ],

@@ -108,7 +108,7 @@ class Entry:
         member |= {"nameless": nameless} if nameless else {}
         if self.joined:
             remember(self._variables, play_of(self._task))
-        return {**self._next_tasks("run.yml"), **member, "run_once": admitted.run_once, "is_once": is_once}
+        return {**self._next_tasks("redis_ha_run.yml"), **member, "run_once": admitted.run_once, "is_once": is_once}
 
     def _missing_master_name(self, resolver: Resolver, admitted: Admitted) -> str:
         """Return an error message if the role requires a master name and this host has none; otherwise ""."""
@@ -161,10 +161,10 @@ class Entry:
         A lone host fails at once. If several hosts run the role together, this host first takes part in the task that
         compares their options.
         """
-        return self._next_tasks("../../window/tasks/fail.yml")
+        return self._next_tasks("../../window/tasks/redis_ha_fail.yml")
 
     def _next_tasks(self, if_alone: str) -> dict[str, Any]:
-        tasks = "../../window/tasks/together.yml" if self.has_company else if_alone
+        tasks = "../../window/tasks/redis_ha_together.yml" if self.has_company else if_alone
         # The task id distinguishes this run of the role from an earlier one, whose result a host may still have.
         return {"role": self._role, "task": self._task._uuid, "next_tasks": tasks}
 

@@ -103,10 +103,10 @@ def file_of(variables: Mapping[str, Any]) -> Path:
     """
     host = variables.get("inventory_hostname")
     found = (folder / _file_name(str(host)) for folder in _last_folder())
-    lent = next(filter(Path.exists, found), COLLECTION / "playbooks/vars/none.yml")
+    lent = next(filter(Path.exists, found), COLLECTION / "playbooks/vars/redis_ha_none.yml")
     if host != CONTROLLER or _PYTHON in Inventory(variables).set_on_host(host):
         return lent
-    controller = COLLECTION / "playbooks/vars/controller.yml"
+    controller = COLLECTION / "playbooks/vars/redis_ha_controller.yml"
     if not (selection := lent_selection()):
         return controller
     both = _last_folder()[0] / "controller.yml"

@@ -338,7 +338,7 @@ def result_variable(role: str) -> str:
 def refused(role: str, error: str, message: str) -> dict[str, Any]:
     """Build the error and the role's result for a host on which the role refuses to start.
 
-    ``error`` is the error code. roles/window/tasks/fail.yml stores the result and fails the host.
+    ``error`` is the error code. roles/window/tasks/redis_ha_fail.yml stores the result and fails the host.
     """
     result = {"changed": False, "failed": True, "outcome": "refused", "error": error, "msg": message}
     return {"error": error, "msg": message, "variable": result_variable(role), "result": result}

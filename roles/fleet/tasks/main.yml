@@ -7,5 +7,5 @@
   run_once: false
   block:
     - name: Process the deployments
-      ansible.builtin.include_tasks: run.yml
+      ansible.builtin.include_tasks: redis_ha_run.yml
       register: fleet_result # For a play that skips the role.

@@ -3,7 +3,7 @@
 
 ---
 - name: Make the plan
-  ansible.builtin.import_tasks: plan.yml
+  ansible.builtin.import_tasks: redis_ha_plan.yml
 
 - name: Show the plan
   redis_ha.sentinel.say:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# The role's tasks are in run.yml. roles/window/README.md explains how this file gets there.
+# The role's tasks are in redis_ha_run.yml. roles/window/README.md explains how this file gets there.
 - name: Enter the role
   run_once: false
   delegate_facts: false
@@ -21,8 +21,8 @@
       redis_ha.sentinel.keep: {value: {}}
       register: postcheck_marker_result
 
-    # The guard names the next file, usually run.yml. It has not run if --start-at-task begins here. In that case
-    # this file is included once more, which runs the guard, so the recursion ends there.
+    # The guard names the next file, usually redis_ha_run.yml. It has not run if --start-at-task begins here. In that
+    # case this file is included once more, which runs the guard, so the recursion ends there.
     - name: Run the post-check
       ansible.builtin.include_tasks: "{{ __postcheck_guard.next_tasks | default('main.yml') }}"
       vars:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# The role's tasks are in run.yml. roles/window/README.md explains how this file gets there.
+# The role's tasks are in redis_ha_run.yml. roles/window/README.md explains how this file gets there.
 - name: Enter the role
   run_once: false
   delegate_facts: false
@@ -12,8 +12,8 @@
       register: __recover_guard
       ignore_errors: false
 
-    # The guard names the next file, usually run.yml. It has not run if --start-at-task begins here. In that case
-    # this file is included once more, which runs the guard, so the recursion ends there.
+    # The guard names the next file, usually redis_ha_run.yml. It has not run if --start-at-task begins here. In that
+    # case this file is included once more, which runs the guard, so the recursion ends there.
     - name: Recover the masters
       ansible.builtin.include_tasks: "{{ __recover_guard.next_tasks | default('main.yml') }}"
       vars:

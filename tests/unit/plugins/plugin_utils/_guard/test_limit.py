@@ -107,7 +107,7 @@ def test_selected_host_inherits_missing_localhost_variables_except_connection_se
     lent = yaml.safe_load(file_of(found).read_text())
     assert lent == {"ticket": 1, "token": reference("token")}
     assert Variables(NoTemplates(), {**found, **lent}).value("token") == "secret"
-    assert file_of({**found, "inventory_hostname": "stg2"}).name == "none.yml"
+    assert file_of({**found, "inventory_hostname": "stg2"}).name == "redis_ha_none.yml"
     assert "ticket" not in Inventory(found).variables("stg1"), "the inventory is as it was"
 
 

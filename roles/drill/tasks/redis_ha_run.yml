@@ -63,7 +63,7 @@
     - name: Ask for confirmation
       ansible.builtin.include_role:
         name: redis_ha.sentinel.window
-        tasks_from: confirm
+        tasks_from: redis_ha_confirm
       when:
         - __drill_options.confirm
         - not __drill_guard.check_mode

@@ -16,7 +16,7 @@
 
 # If the module is interrupted, only the state before the move tells whether it has moved the master.
 - name: Take a topology snapshot in place of the pre-check
-  ansible.builtin.import_tasks: snapshot_before.yml
+  ansible.builtin.import_tasks: redis_ha_snapshot_before.yml
   when: not __failover_options.precheck
 
 # An unreadable task file aborts the whole run. Find that out now: after the move, it would hide the result.
@@ -30,7 +30,7 @@
   loop: "{{ __failover_later_hooks }}"
 
 - name: Plan the move first
-  ansible.builtin.include_tasks: plan.yml
+  ansible.builtin.include_tasks: redis_ha_plan.yml
   when:
     - __failover_options.confirm or __failover_options.before_tasks | length > 0
     # A dry run goes there only to be refused as the real run would be.

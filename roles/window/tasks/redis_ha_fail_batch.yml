@@ -6,6 +6,6 @@
 - name: Fail, and stop the other hosts of the batch
   # ansible-core 2.16 cannot import into a file whose name was made of a fact.
   ansible.builtin.include_tasks:
-    file: ../../window/tasks/fail.yml
+    file: ../../window/tasks/redis_ha_fail.yml
     apply:
       any_errors_fatal: true

@@ -25,7 +25,7 @@
         __replace_host_hook: "{{ __replace_host_options | redis_ha.sentinel.task_files('replace_host', ansible_search_path) }}"
 
     - name: Make the plan
-      ansible.builtin.import_tasks: plan.yml
+      ansible.builtin.import_tasks: redis_ha_plan.yml
 
     - name: Show the plan
       redis_ha.sentinel.say:
@@ -54,7 +54,7 @@
       when: __replace_host_guard.approval.is_needed
 
     - name: Replace the servers
-      ansible.builtin.include_tasks: steps.yml
+      ansible.builtin.include_tasks: redis_ha_steps.yml
       when:
         - not __replace_host_guard.check_mode
         - __replace_host_outcome.has_work

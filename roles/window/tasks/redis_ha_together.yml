@@ -11,7 +11,7 @@
   run_once: true
 
 - name: Find out which hosts belong to one deployment
-  ansible.builtin.include_tasks: ../../window/tasks/identify.yml
+  ansible.builtin.include_tasks: ../../window/tasks/redis_ha_identify.yml
   when: inventory_hostname in __window_batch.to_identify
 
 - name: Act for a deployment
@@ -63,7 +63,7 @@
   no_log: "{{ __redis_ha_guard.hides_results | default(false) or __window_batch.has_hooks }}"
 
 - name: Fail on every host whose deployment has failed
-  ansible.builtin.include_tasks: ../../window/tasks/{{ 'fail_batch' if __window_batch.stops_others else 'fail' }}.yml
+  ansible.builtin.include_tasks: ../../window/tasks/redis_ha_{{ 'fail_batch' if __window_batch.stops_others else 'fail' }}.yml
   vars:
     __window_cause: "{{ hostvars | redis_ha.sentinel.decide('batch_failure', __window_batch, inventory_hostname, ansible_play_batch) }}"
   when: __window_cause | length > 0

@@ -9,11 +9,11 @@
   when: __failover_keeps_history
 
 - name: Wait for the replicas
-  ansible.builtin.include_tasks: wait_for_replicas.yml
+  ansible.builtin.include_tasks: redis_ha_wait_for_replicas.yml
   when: __failover_next.wait_for_replicas
 
 - name: Take a topology snapshot for the report
-  ansible.builtin.import_tasks: snapshot_after.yml
+  ansible.builtin.import_tasks: redis_ha_snapshot_after.yml
   when: __failover_next.snapshot_after
 
 - name: Verify replication

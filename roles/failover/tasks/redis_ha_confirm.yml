@@ -9,4 +9,4 @@
 - name: Ask for confirmation
   ansible.builtin.import_role:
     name: redis_ha.sentinel.window
-    tasks_from: confirm
+    tasks_from: redis_ha_confirm

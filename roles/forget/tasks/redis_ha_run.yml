@@ -24,7 +24,7 @@
     - name: Fail if the deadline has passed
       ansible.builtin.import_role:
         name: redis_ha.sentinel.window
-        tasks_from: deadline
+        tasks_from: redis_ha_deadline
       vars:
         __window_not_after: "{{ __forget_options.not_after }}"
 

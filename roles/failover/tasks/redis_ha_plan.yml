@@ -3,7 +3,7 @@
 
 ---
 - name: Plan the move
-  ansible.builtin.import_tasks: move.yml
+  ansible.builtin.import_tasks: redis_ha_move.yml
   vars:
     __failover_plan_only: true
 
@@ -24,7 +24,7 @@
   when: failover_plan.outcome is not defined or failover_plan.error is truthy
 
 - name: Ask for confirmation
-  ansible.builtin.include_tasks: confirm.yml
+  ansible.builtin.include_tasks: redis_ha_confirm.yml
   when:
     - __failover_options.confirm
     - __failover_before_fault | length == 0

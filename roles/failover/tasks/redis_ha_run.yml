@@ -37,16 +37,16 @@
       when: __failover_options.precheck
 
     - name: Confirm, run the first hook, and record the planned moves
-      ansible.builtin.include_tasks: before_move.yml
+      ansible.builtin.include_tasks: redis_ha_before_move.yml
       when: >-
         __failover_options.confirm or __failover_hooks.files.values() is any or __failover_options.history_file | length > 0
         or not __failover_options.precheck
 
     - name: Move the master
-      ansible.builtin.import_tasks: move.yml
+      ansible.builtin.import_tasks: redis_ha_move.yml
 
     - name: Record the move, and wait for late replicas
-      ansible.builtin.include_tasks: after_move.yml
+      ansible.builtin.include_tasks: redis_ha_after_move.yml
       when: __failover_options.history_file | length > 0 or __failover_guard.postcheck.marker or __failover_next.is_unfinished
 
     - name: Run the post-check
@@ -88,5 +88,5 @@
     tasks_from: location
 
 - name: Go on to any last hook or error message
-  ansible.builtin.include_tasks: end.yml
+  ansible.builtin.include_tasks: redis_ha_end.yml
   when: __failover_runs_a_last_hook or __window_end.failure | length > 0 or __failover_exports_plan

@@ -1,0 +1,8 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+bugfixes:
+  - >-
+    A hook or maintenance file that includes a file such as ``steps.yml``, ``stop.yml`` or ``plan.yml`` now gets yours.
+    Before, Ansible ran the collection's file of that name. Those files now begin with ``redis_ha_``.
