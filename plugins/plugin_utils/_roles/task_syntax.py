@@ -22,6 +22,7 @@ from ansible.playbook.block import Block
 from ansible.playbook.role_include import IncludeRole
 from ansible.playbook.task import Task
 from ansible.playbook.task_include import TaskInclude
+from ansible.plugins.loader import lookup_loader
 
 _SECTIONS = ("block", "rescue", "always")
 # Up to ansible-core 2.18, an import_playbook fails as soon as the file is loaded.
@@ -33,7 +34,7 @@ class Fault(NamedTuple):
     """Why Ansible would reject a task file, and what to do about it.
 
     Attributes:
-        is_lack: Whether a module or a file is missing, which earlier tasks could still provide.
+        is_lack: Whether a module, a lookup or a file is missing, which earlier tasks could still provide.
         is_reached: Whether Ansible is sure to meet the fault if it runs the file. It may skip an ``include_tasks``.
         can_load: Whether the file can still be loaded, and fails only when it runs.
     """
@@ -55,6 +56,7 @@ class TaskReader:
 
     def __init__(self, folders: Sequence[str], has_more_modules: bool) -> None:
         self._folders, self._has_more_modules = folders, has_more_modules
+        self._has_role = False
 
     def faults(self, *files: str) -> Iterator[Fault]:
         """Yield the faults of the last of ``files``, which the others include."""
@@ -83,7 +85,8 @@ class TaskReader:
                 # The groups in module_defaults can be resolved only within a play.
                 yield from self._in_task(files, {key: it for key, it in task.items() if key != "module_defaults"})
             except AnsibleError as error:
-                yield _playbook(files[-1]) if _OF_A_PLAYBOOK & set(task) else Fault(_rejection(files[-1], task, error))
+                fault = self._unless_of_a_lookup(task, Fault(_rejection(files[-1], task, error)))
+                yield _playbook(files[-1]) if _OF_A_PLAYBOOK & set(task) else fault
             except (AttributeError, TypeError, ValueError):
                 # Ansible's classes are not made for use outside a play, so this proves nothing about the task.
                 continue
@@ -96,15 +99,17 @@ class TaskReader:
             return
         full_name, arguments, _delegate = ModuleArgsParser(task).parse(skip_action_validation=True)
         action = str(full_name).removeprefix("ansible.builtin.").removeprefix("ansible.legacy.")
-        # A role brings the modules of its library along.
-        self._has_more_modules |= action == "import_role" or (action == "import_tasks" and "collections" in task)
+        name = str(arguments.get("_raw_params") or arguments.get("file"))
+        # A role brings its modules and lookups along, and a file that is not read may import one.
+        self._has_role |= action == "import_role" or (action == "import_tasks" and "{" in name)
+        self._has_more_modules |= self._has_role or (action == "import_tasks" and "collections" in task)
         if action == "import_playbook":
             yield _playbook(files[-1])._replace(is_reached="when" not in task, can_load=True)
         elif action in ("include_role", "import_role"):
             IncludeRole.load(task)
         elif action in ("include_tasks", "import_tasks"):
             TaskInclude.load(task)
-            for fault in self._in_named(files, str(arguments.get("_raw_params") or arguments.get("file"))):
+            for fault in self._in_named(files, name):
                 yield fault._replace(is_reached=fault.is_reached and action == "import_tasks")
         else:
             yield from self._in_module_task(files[-1], task, str(full_name))
@@ -127,9 +132,16 @@ class TaskReader:
             is_builtin = module.startswith("ansible.builtin.")
             is_short = "." not in module.removeprefix("ansible.legacy.")
             remedy = "Correct that task" if is_builtin else "Correct that task, or install its collection"
-            yield Fault(
-                _rejection(path, task, error), remedy, not is_builtin, not (is_short and self._has_more_modules)
+            is_reached = not (is_short and self._has_more_modules)
+            yield self._unless_of_a_lookup(
+                task, Fault(_rejection(path, task, error), remedy, not is_builtin, is_reached)
             )
+
+    def _unless_of_a_lookup(self, task: dict[str, Any], fault: Fault) -> Fault:
+        """Soften ``fault`` if the task loops over an unknown lookup, which a role or earlier tasks may bring."""
+        if any(key.startswith("with_") and key.removeprefix("with_") not in lookup_loader for key in map(str, task)):
+            return fault._replace(is_lack=True, is_reached=fault.is_reached and not self._has_role)
+        return fault
 
     def _in_named(self, files: Sequence[str], name: str) -> Iterator[Fault]:
         if "{" in name:

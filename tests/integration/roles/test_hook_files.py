@@ -25,3 +25,20 @@ def test_hook_gets_the_users_files_under_everyday_names(own):
     ended = own.type(f"{FAILOVER} -e failover_before_tasks=hooks/before.yml")
     assert (ended.status, ended.moves, ended.shown("OWN"), ended.shown("HAS")) == (0, 1, names, ["own"])
     assert "may fail" not in ended.text
+
+
+LOOKUP = """
+from ansible.plugins.lookup import LookupBase
+
+class LookupModule(LookupBase):
+    def run(self, terms, variables=None, **options):
+        return [term.upper() for term in terms]
+"""
+
+
+def test_hook_loops_over_a_lookup_of_the_role_that_it_imports(own):
+    own.write("roles/own/lookup_plugins/loud.py", LOOKUP)
+    loop = {"ansible.builtin.debug": {"msg": "OWN {{ item }}"}, "with_loud": ["a"]}
+    own.write("before.yml", [{"import_role": {"name": "own"}}, loop])
+    ended = own.type(f"{FAILOVER} -e failover_before_tasks=before.yml", ANSIBLE_ROLES_PATH="roles")
+    assert (ended.status, ended.moves, ended.shown("OWN")) == (0, 1, ["A"])

@@ -56,6 +56,24 @@ FILES = {
         "",
     ),
     "a module of a role": ("- import_role: {name: own}\n- own_module:", "warnings", "own_module"),
+    "a lookup of a role": (
+        "- import_role: {name: own}\n- {ansible.builtin.debug: , with_own: a}",
+        "warnings",
+        "with_own",
+    ),
+    "the same on an include": (
+        "- import_role: {name: own}\n- {include_tasks: good.yml, with_own: a}",
+        "warnings",
+        "with_own",
+    ),
+    "a lookup behind a template": ("- import_tasks: '{{ a }}'\n- {debug: , with_own: a}", "warnings", "with_own"),
+    "a mistyped lookup": ("- {ansible.builtin.debug: , with_itemz: a}", "rejected", "with_itemz"),
+    "a lookup of an included role": ("- include_role: {name: own}\n- {debug: , with_own: a}", "rejected", "with_own"),
+    "a mistyped keyword after a role": (
+        "- import_role: {name: own}\n- {ansible.builtin.debug: , with_items: [a], becom: true}",
+        "rejected",
+        "becom",
+    ),
     "a templated include": ("- include_tasks: '{{ kind }}.yml'\n- import_tasks: '{{ kind }}.yml'", "", ""),
     "a file that includes itself": ("- {include_tasks: work.yml, when: again}", "", ""),
     "nothing": ("---\n", "", ""),
@@ -120,6 +138,7 @@ def test_task_file_is_rejected_only_if_ansible_is_sure_to_fail_on_it(case, exami
     [
         ("rolling", True, "some.other.module", False),
         ("rolling", True, "ansible.builtin.servce", True),
+        ("rolling", True, "with_own: a\n  ansible.builtin.debug", False),
         ("failover", False, "of_the_plays_collections", False),
         ("failover", False, "some.other.module", True),
     ],
