@@ -10,6 +10,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from enum import IntEnum
 from typing import Any
@@ -78,8 +79,9 @@ class Record:
         lossless: Whether the new master is shown to have every acknowledged write.
         loss: Why acknowledged writes may be lost although this run has not moved the master. Empty if nothing points to
             that.
-        second_master: A replica that this or an earlier run promoted, but that did not stay the master. It is cleared
-            once that node has been demoted and checked for writes.
+        seen_masters: Every node that has told this run that it is a master. A node is taken off once the run has
+            demoted it and checked it for writes.
+        strangers: The nodes that were away when the run began, and came back with an unfamiliar history.
         clients: Who was connected to the old master.
         repaired: What an interrupted run had left and this run restored.
         altered: Whether a setting may still have the value that this run gave it, because it could not be restored.
@@ -122,7 +124,8 @@ class Record:
     lossless: bool = False
     lossless_reason: str = ""
     loss: str = ""
-    second_master: Address | None = None
+    seen_masters: set[Address] = field(default_factory=set)
+    strangers: set[Address] = field(default_factory=set)
     clients: tuple[ClientGroup, ...] = ()
     repaired: list[str] = field(default_factory=list)
     altered: bool = False
@@ -158,6 +161,7 @@ class Record:
     def discovered(self, snapshot: Snapshot) -> None:
         self.old_master = snapshot.master_address
         self.server_versions = snapshot.server_versions
+        self.seen_masters.update(node.address for node in snapshot.nodes if node.is_master)
 
     def planned(self, plan: Plan) -> None:
         """Store the plan, and copy its strategy, nodes and notes into the record.
@@ -194,7 +198,7 @@ class Record:
         """Record the new master. ``demoted_first`` says that the old master was demoted before the promotion."""
         self.moved_to(promotion.master)
         self.leader, self.promotion = promotion.leader, promotion.by
-        self.demoted_first, self.second_master = demoted_first, promotion.second_master
+        self.demoted_first = demoted_first
 
     def master_is(self, master: Address | None) -> None:
         """Record the current master when this run did not promote it. ``master`` is ``None`` if there is no master."""
@@ -238,8 +242,16 @@ class Record:
         self.restarted = True
         self.deny_lossless(why)
 
-    def second_master_demoted(self) -> None:
-        self.second_master = None
+    def role_seen(self, address: Address, is_master: bool) -> None:
+        if is_master:
+            self.seen_masters.add(address)
+
+    def strangers_seen(self, addresses: Iterable[Address]) -> None:
+        self.strangers.update(addresses)
+
+    def master_checked(self, spellings: Iterable[Address]) -> None:
+        """Record that this run has demoted a second master, and so knows whether it took writes."""
+        self.seen_masters.difference_update(spellings)
 
     # ---- outages ----
 
@@ -384,8 +396,6 @@ class Record:
             return None, "nothing was moved"
         if self.plan is not None and (known_loss := self.plan.known_loss(self.new_master)):
             return False, known_loss
-        if self.lossless and self.second_master is not None:
-            return False, why_two_masters(self.second_master)
         return self.lossless, self.lossless_reason
 
     @property

@@ -22,7 +22,7 @@ from .._model.strategy import Strategy
 from .._plan.plan import Action, Plan
 from .._state.node_state import is_loading
 from .context import Run
-from .queries.lossless import notice_unflagged_writes
+from .queries.lossless import notice_other_masters, notice_unflagged_writes
 from .queries.outage import notice_stuck_leader
 from .result import failed_result, result_of
 from .steps.lock import lock
@@ -151,6 +151,7 @@ def target_is_avoided(run: Run) -> bool:
 
 
 def _end(run: Run, may_fail_back: bool = True) -> list[dict[str, Any]]:
+    notice_other_masters(run)
     record, ended_at = run.record, run.timeline.utc_at(run.clock.now_s())
     record.end(ended_at, failback_of(run, record.new_master) if record.moved and may_fail_back else None)
     if record.failback and record.can_rewrite_no_file:

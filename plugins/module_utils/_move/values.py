@@ -134,7 +134,6 @@ class Promotion:
         leader: The Sentinel that led the failover. ``None`` if no Sentinel did.
         epoch: The configuration epoch with which the module announced the new master to the Sentinels.
         reported_by: The Sentinels that were seen to report the new master.
-        second_master: A replica that was a master already when the run began, if a Sentinel then chose another one.
         for_leader: Whether the leader failed to promote its choice, and the module did it instead.
     """
 
@@ -143,7 +142,6 @@ class Promotion:
     leader: Address | None
     epoch: int | None = None
     reported_by: tuple[Address, ...] = ()
-    second_master: Address | None = None
     for_leader: bool = False
 
 

@@ -107,8 +107,8 @@ def _demote_stray(run: Run, address: Address, master: Address) -> None:
     if before is not None and own.offset - before.offset in OWN_TRANSACTION_BYTES:
         own = before
     written_bytes = own.offset - own.second_offset + 1
-    if run.same_now(address, run.record.second_master):
-        run.record.second_master_demoted()
+    # The set is copied, because other threads may add to it meanwhile.
+    run.record.master_checked([it for it in run.record.seen_masters.copy() if run.same_now(it, address)])
     run.timeline.add(
         EntryKind.STRAY_DEMOTED,
         address,
@@ -140,6 +140,7 @@ def unsafe_to_repoint(
         for address, it in known.items()
         if _has_changed(run, address, it)
     }
+    run.record.strangers_seen(it for it, why in found.items() if why and not is_reachable(run.snapshot, it))
     old = known.get(plan.old_master)
     if old is not None and old.is_master and run.record.demoted_first:
         # It was ours a moment ago. After a restart without its data it has another replid.

@@ -17,9 +17,11 @@ from ..._model.snapshot import runs_older_version
 from ..._model.strategy import PromotedBy
 from ..._state.eligibility import skipped_writes
 from ..context import Run
+from ..record import why_two_masters
 from ..values import Demotion, Promotion
 from .crashes import has_restarted
 from .nodes import FAST_ANSWER_S, replications
+from .sentinels import is_third_master
 
 
 def record_promotion(run: Run, promotion: Promotion, demotion: Demotion | None) -> None:
@@ -52,6 +54,21 @@ def record_promotion(run: Run, promotion: Promotion, demotion: Demotion | None) 
             else str(promotion.master)
         )
         record.deny_lossless(f"{chosen} was not seen to have everything that the old master acknowledged")
+
+
+def notice_other_masters(run: Run) -> None:
+    """Set ``lossless`` to false if the run has seen a third node as a master, and has not checked it for writes.
+
+    For example, the leader of a killed run promoted another replica, and died. If Sentinel demotes that node before
+    this run does, nothing shows afterwards what clients wrote to it.
+    """
+    record = run.record
+    if not record.lossless or record.new_master is None:
+        return
+    for address in sorted(record.seen_masters - record.strangers):
+        if is_third_master(run, address, record.new_master):
+            record.deny_lossless(why_two_masters(address))
+            return
 
 
 def notice_unflagged_writes(run: Run, old_master: Address) -> None:

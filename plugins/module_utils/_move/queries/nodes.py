@@ -40,15 +40,19 @@ def replication(run: Run, address: Address, timeout_s: float | None = None) -> R
     Raises:
         ServerError: The node cannot be queried.
     """
-    return parse_replication(parse_info(run.pool.node(address).query("INFO", "replication", timeout_s=timeout_s)))
+    answer = parse_replication(parse_info(run.pool.node(address).query("INFO", "replication", timeout_s=timeout_s)))
+    run.record.role_seen(address, answer.is_master)
+    return answer
 
 
 def role(run: Run, address: Address, default: str | None = None) -> str | None:
     """Query a node's role, and return ``master`` or ``replica``. Return ``default`` if the query fails."""
     try:
-        return parse_role(run.pool.node(address).query("ROLE", timeout_s=FAST_ANSWER_S)).role
+        answer = parse_role(run.pool.node(address).query("ROLE", timeout_s=FAST_ANSWER_S))
     except ServerError:
         return default
+    run.record.role_seen(address, answer.is_master)
+    return answer.role
 
 
 def replications(run: Run, addresses: Sequence[Address], timeout_s: float) -> dict[Address, Replication | ServerError]:
@@ -58,7 +62,10 @@ def replications(run: Run, addresses: Sequence[Address], timeout_s: float) -> di
         return parse_replication(parse_info(replies[0]))
 
     question: list[tuple[object, ...]] = [("INFO", "replication")]
-    return run.pool.exchange({it: Message(run.pool.node(it), question, parse, timeout_s) for it in addresses})
+    answers = run.pool.exchange({it: Message(run.pool.node(it), question, parse, timeout_s) for it in addresses})
+    for address, it in answers.items():
+        run.record.role_seen(address, isinstance(it, Replication) and it.is_master)
+    return answers
 
 
 def wait_applied(

@@ -144,7 +144,6 @@ def by_sentinel(
     """
     run.pool.release_events()
     run.end_held_pause()
-    candidate_is_master = demotion is not None and demotion.candidate_is_master
     caught_up = demotion.caught_up if demotion is not None else ()
     triggered: list[Address] = []
     with restart_fences_lifted_afterwards(run):
@@ -158,8 +157,7 @@ def by_sentinel(
                 if stays_demoted(run, promotion.master):
                     withdraw_demoted(run, plan, promotion.master)
                     break
-                second_master = candidate_is_master and not run.same_now(promotion.master, plan.replica_to_promote)
-                return replace(promotion, second_master=plan.replica_to_promote) if second_master else promotion
+                return promotion
             if plan.strategy != Strategy.FENCED or any(has_crashed(run, replica) for replica in caught_up):
                 # Either the old master is still a master, and nothing is urgent. Or a replica may have lost its data,
                 # and Sentinel could choose it.

@@ -317,22 +317,6 @@ def test_module_promotes_at_once_only_without_a_doubt(run, answer, obstacle, fou
 
 
 @table(
-    "demotion, winner, second",
-    {
-        "it was a master, and another wins": (RESUMED, S, R),
-        "it was a master, and wins": (RESUMED, R, None),
-        "it was a replica": (DEMOTION, S, None),
-        "no demotion": (None, S, None),
-    },
-)
-def test_planned_replica_is_a_second_master_if_sentinel_passes_it_over(run, answer, demotion, winner, second):
-    promotion = Promotion(winner, PromotedBy.SENTINEL, L0)
-    answer(trigger_and_promote, trigger_failover=LED, wait_for_promotion=promotion, wait_for_leaders_hello=True)
-    assert trigger_and_promote.by_sentinel(run, PLAN, [L0], POLL, demotion, LED).second_master == second
-    assert not trigger_and_promote.trigger_failover.called
-
-
-@table(
     "strategy, crashed, promotion, triggers",
     {
         "writes are stopped": (Strategy.FENCED, False, None, 3),
