@@ -80,7 +80,7 @@ def test_plugin_public_in_any_release_is_not_treated_as_internal(private: set[st
 
 def test_recorded_public_api_covers_all_releases_and_kinds_of_names() -> None:
     assert {"46150c5", "1d81442", "c226b7fd", "4227e575"} <= set(RELEASES)
-    assert {"1.0.0", "1.1.0", "1.2.0", "1.3.0", "1.4.0", "1.5.0", "1.6.0"} <= set(RELEASES)
+    assert {"1.0.0", "1.1.0", "1.2.0", "1.3.0", "1.4.0", "1.5.0", "1.6.0", "1.7.0"} <= set(RELEASES)
     assert all(read_public_names(release, file) for release in RELEASES for file in ("surface.txt", "results.txt"))
     assert read_public_names("46150c5", "surface.txt") >= {
         "module health_info option phase choice after",

@@ -27,6 +27,7 @@ COMMITS = {
     "1.4.0": "da0a2daa",
     "1.5.0": "0eb2d6d1",
     "1.6.0": "7aa17394",
+    "1.7.0": "d0559b6e",
 }
 """The commit or tag of each release, oldest first."""
 RELEASES = tuple(COMMITS)
