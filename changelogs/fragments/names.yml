@@ -2,6 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+minor_changes:
+  - >-
+    The plan warns if a task file names a role, template, script or file of variables that is not where Ansible looks, and
+    says where that is. It now shows every warning about a file, not only the first.
 bugfixes:
   - >-
     A hook or maintenance file that includes a file such as ``steps.yml``, ``stop.yml`` or ``plan.yml`` now gets yours.

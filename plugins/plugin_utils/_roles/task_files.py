@@ -10,17 +10,15 @@ from __future__ import annotations
 
 import os
 from collections.abc import Sequence
-from pathlib import Path
 from typing import Any
 
 from .._common.results import Result
 from .._common.text import inert
-from .task_syntax import Fault, TaskReader
+from .task_syntax import Fault, TaskReader, is_of_the_collection
 
 READY_MADE = ("restart", "reboot", "upgrade")
 """The kinds of maintenance that come with the role rolling."""
 _IN_ORDER = ("before_tasks", "maintenance_tasks", "stop_sentinel_tasks", "after_tasks", "failure_tasks")
-_COLLECTION = Path(__file__).resolve().parents[3]
 
 
 def find(options: Result, role: str, search_path: Sequence[str], playbooks: Sequence[str] = ()) -> dict[str, Any]:
@@ -36,7 +34,7 @@ def find(options: Result, role: str, search_path: Sequence[str], playbooks: Sequ
         ``files``: option -> the file to include, empty if the option is. ``missing``: option -> a sentence if the file
         does not exist, else empty.
     """
-    own = [folder for folder in map(str, search_path) if not _is_of_the_collection(folder)]
+    own = [folder for folder in map(str, search_path) if not is_of_the_collection(folder)]
     folders = [*(os.path.join(folder, below) for folder in own for below in ("tasks", "")), *_beside(playbooks)]
     folders = [folder for folder in dict.fromkeys(map(os.path.normpath, folders)) if os.path.isdir(folder)]
     missing = {name: "" for name in options if name.endswith("_tasks")}
@@ -66,8 +64,7 @@ def examine(options: Result, role: str, search_path: Sequence[str], playbooks: S
     rejected, warnings = dict.fromkeys(found["files"], ""), []
     own = [it for it in _IN_ORDER if os.path.isabs(found["files"].get(it, ""))]
     for option in own:
-        # Only the role rolling never runs in a play of the user.
-        reader = TaskReader([*map(str, search_path), *_beside(playbooks)], has_more_modules=role != "rolling")
+        reader = TaskReader(role, list(map(str, search_path)))
         faults = [] if found["missing"][option] else list(dict.fromkeys(reader.faults(found["files"][option])))
         # The tasks of an earlier file may install what a later one lacks.
         sure = [it for it in faults if it.is_reached and (option == own[0] or not it.is_lack)]
@@ -75,8 +72,8 @@ def examine(options: Result, role: str, search_path: Sequence[str], playbooks: S
         sure = [it for it in sure if not (it.can_load and option == "failure_tasks")]
         if sure:
             rejected[option] = _sentences(f"{role}_{option}", sure[0])
-        elif faults:
-            warnings.append(_sentences(f"{role}_{option} may fail", faults[0]))
+        else:
+            warnings += [_sentences(f"{role}_{option} may fail", fault) for fault in faults]
     return {**found, "rejected": rejected, "warnings": warnings}
 
 
@@ -88,7 +85,3 @@ def _sentences(subject: str, fault: Fault) -> str:
 def _beside(playbooks: Sequence[str]) -> list[str]:
     """Return the folder in which Ansible was started, and those of the playbooks on its command line."""
     return [os.getcwd(), *(os.path.dirname(os.path.abspath(path)) for path in playbooks if os.path.isfile(path))]
-
-
-def _is_of_the_collection(folder: str) -> bool:
-    return any(Path(folder).resolve().is_relative_to(_COLLECTION / part) for part in ("roles", "playbooks"))

@@ -11,11 +11,14 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import os
+import shlex
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import accumulate
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ansible.errors import AnsibleError
+from ansible import constants
+from ansible.errors import AnsibleError, AnsibleFileNotFound
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.mod_args import ModuleArgsParser
 from ansible.playbook.block import Block
@@ -25,9 +28,11 @@ from ansible.playbook.task_include import TaskInclude
 from ansible.plugins.loader import lookup_loader
 
 _SECTIONS = ("block", "rescue", "always")
+_INCLUDES = ("include_tasks", "import_tasks")
 # Up to ansible-core 2.18, an import_playbook fails as soon as the file is loaded.
 _OF_A_PLAYBOOK = {"hosts", "import_playbook", "ansible.builtin.import_playbook"}
-_SOURCE_FOLDERS = {"template": "templates", "copy": "files"}
+_SOURCE_FOLDERS = {"template": "templates", "copy": "files", "script": "files", "include_vars": "vars"}
+_COLLECTION = Path(__file__).resolve().parents[3]
 
 
 class Fault(NamedTuple):
@@ -50,13 +55,17 @@ class TaskReader:
     """Finds the faults of one task file, and of the files that it names without a template.
 
     Args:
-        folders: Where Ansible may look for such a file, apart from the folders of the files that lead to it.
-        has_more_modules: Whether Ansible may know more short names of modules, as by a play's ``collections``.
+        role: The role of this collection that includes the file.
+        search_path: The ``ansible_search_path`` of its play, which ends with the folder of the playbook.
     """
 
-    def __init__(self, folders: Sequence[str], has_more_modules: bool) -> None:
-        self._folders, self._has_more_modules = folders, has_more_modules
-        self._has_role = False
+    def __init__(self, role: str, search_path: Sequence[str]) -> None:
+        self._role, self._loader = str(_COLLECTION / "roles" / role), DataLoader()
+        self._loader.set_basedir(search_path[-1] if search_path else os.curdir)
+        self._own_folders = [folder for folder in search_path if not is_of_the_collection(folder)]
+        self._names: dict[str, str] = {}
+        # A play of the user may know more short names of modules. Only the role rolling never runs in one.
+        self._has_more_modules, self._has_role = role != "rolling", False
 
     def faults(self, *files: str) -> Iterator[Fault]:
         """Yield the faults of the last of ``files``, which the others include."""
@@ -99,7 +108,7 @@ class TaskReader:
             return
         full_name, arguments, _delegate = ModuleArgsParser(task).parse(skip_action_validation=True)
         action = str(full_name).removeprefix("ansible.builtin.").removeprefix("ansible.legacy.")
-        name = str(arguments.get("_raw_params") or arguments.get("file"))
+        name = str(arguments.get("_raw_params") or arguments.get("file")) if action in _INCLUDES else ""
         # A role brings its modules and lookups along, and a file that is not read may import one.
         self._has_role |= action == "import_role" or (action == "import_tasks" and "{" in name)
         self._has_more_modules |= self._has_role or (action == "import_tasks" and "collections" in task)
@@ -107,23 +116,37 @@ class TaskReader:
             yield _playbook(files[-1])._replace(is_reached="when" not in task, can_load=True)
         elif action in ("include_role", "import_role"):
             IncludeRole.load(task)
-        elif action in ("include_tasks", "import_tasks"):
+            yield from self._of_role(files[-1], arguments.get("name") or arguments.get("role"))
+        elif action in _INCLUDES:
             TaskInclude.load(task)
-            for fault in self._in_named(files, name):
+            for fault in self._in_named(files, name, is_import=action == "import_tasks"):
                 yield fault._replace(is_reached=fault.is_reached and action == "import_tasks")
         else:
             yield from self._in_module_task(files[-1], task, str(full_name))
-            # A value of the vault is no str, and cannot be decrypted here.
-            if action in _SOURCE_FOLDERS and isinstance(arguments.get("src"), str) and not arguments.get("remote_src"):
-                yield from self._missing_source(files, arguments["src"], _SOURCE_FOLDERS[action])
+            if action in _SOURCE_FOLDERS and not arguments.get("remote_src"):
+                yield from self._of_source(files[-1], action, arguments)
 
-    def _missing_source(self, files: Sequence[str], name: str, below: str) -> Iterator[Fault]:
-        if name and "{" not in name and not any(map(os.path.exists, self._places(files, name, below))):
-            yield Fault(f"{files[-1]} needs {name}, which was not found", "Correct that path", True, False)
+    def _of_source(self, path: str, action: str, arguments: Mapping[str, Any]) -> Iterator[Fault]:
+        name = next((arguments[key] for key in ("src", "file", "cmd", "_raw_params") if key in arguments), None)
+        # A value of the vault is no str, and cannot be decrypted here.
+        if not isinstance(name, str) or not name.strip() or "{" in name:
+            return
+        name = shlex.split(name)[0] if action == "script" else name
+        below, own = _SOURCE_FOLDERS[action], [os.path.dirname(path), *self._own_folders]
+        try:
+            self._loader.path_dwim_relative_stack([self._role, *own], below, name)
+        except AnsibleFileNotFound:
+            yield _not_found(path, name, [place for folder in own for place in (os.path.join(folder, below), folder)])
 
-    def _places(self, files: Sequence[str], name: str, below: str) -> list[str]:
-        folders = [*map(os.path.dirname, files), *self._folders]
-        return [os.path.join(it, folder, os.path.expanduser(name)) for it in folders for folder in ("", below)]
+    def _of_role(self, path: str, name: Any) -> Iterator[Fault]:
+        # A template, or the full name of a collection's role.
+        if not isinstance(name, str) or "{" in name or (name.count(".") > 1 and "/" not in name):
+            return
+        playbook = self._loader.get_basedir()
+        folders = [os.path.join(playbook, "roles"), *constants.DEFAULT_ROLES_PATH, playbook, os.getcwd()]
+        places = (os.path.join(it, os.path.expanduser(name)) for it in (str(_COLLECTION / "roles"), *folders))
+        if not any(map(os.path.exists, places)):
+            yield _not_found(path, name, folders)._replace(cause=f"{path} needs the role {name}, which was not found")
 
     def _in_module_task(self, path: str, task: dict[str, Any], module: str) -> Iterator[Fault]:
         try:
@@ -143,15 +166,34 @@ class TaskReader:
             return fault._replace(is_lack=True, is_reached=fault.is_reached and not self._has_role)
         return fault
 
-    def _in_named(self, files: Sequence[str], name: str) -> Iterator[Fault]:
+    def _in_named(self, files: Sequence[str], name: str, is_import: bool) -> Iterator[Fault]:
         if "{" in name:
             return
-        found = {os.path.realpath(place) for place in self._places(files, name, "tasks") if os.path.isfile(place)}
+        # Ansible goes outwards through the including files, by the names that they were included with.
+        written = (os.path.dirname(self._names.get(file, file)) for file in reversed(files))
+        outwards = accumulate(written, lambda inner, outer: os.path.join(outer, inner))
+        folders = [*(os.path.join(self._role, "tasks", it) for it in outwards), *self._own_folders]
+        folders.insert(len(folders) if is_import else 0, self._role)
+        places = (self._loader.path_dwim_relative(it, "tasks", name, is_role=not is_import) for it in folders)
+        found = next(map(os.path.abspath, filter(os.path.isfile, places)), "")
         if not found:
-            # Ansible may know of further folders.
-            yield Fault(f"{files[-1]} includes {name}, which was not found", "Correct that path", is_reached=False)
-        elif len(found) == 1 and found.isdisjoint(map(os.path.realpath, files)):
-            yield from self.faults(*files, *found)
+            yield _not_found(files[-1], name, [os.path.abspath("tasks"), os.path.dirname(files[0]), *self._own_folders])
+        elif os.path.realpath(found) not in map(os.path.realpath, files):
+            self._names[found] = name
+            yield from self.faults(*files, found)
+
+
+def is_of_the_collection(path: str) -> bool:
+    """Return whether ``path`` is among the roles or playbooks of this collection."""
+    return any(Path(path).resolve().is_relative_to(_COLLECTION / part) for part in ("roles", "playbooks"))
+
+
+def _not_found(path: str, name: str, folders: Sequence[str]) -> Fault:
+    # It is never sure, because Ansible may know of further folders.
+    own = ", ".join(dict.fromkeys(it for it in folders if not is_of_the_collection(it)))
+    remedy = f"Ansible looks in {own}. Put it there, or give its full path"
+    remedy = "Correct that path" if os.path.isabs(os.path.expanduser(name)) else remedy
+    return Fault(f"{path} needs {name}, which was not found", remedy, is_lack=True, is_reached=False)
 
 
 def _playbook(path: str) -> Fault:

@@ -50,6 +50,18 @@ FILES = {
     "a missing include": ("- include_tasks: later.yml", "warnings", "later.yml, which was not found"),
     "a missing template": ("- template: {src: redis.j2, dest: /a}", "warnings", "needs redis.j2, which was not found"),
     "a missing file to copy": ("- copy: src=redis.conf dest=/a", "warnings", "needs redis.conf, which was not found"),
+    "a missing role": (
+        "- import_role: {name: motd}",
+        "warnings",
+        "the role motd, which was not found. Ansible looks in",
+    ),
+    "a missing full path": (
+        "- script: /no/such.sh a",
+        "warnings",
+        "/no/such.sh, which was not found. Correct that path",
+    ),
+    "two faults": ("- include_vars: a.yml\n- script: {cmd: b.sh}", "warnings", "needs b.sh"),
+    "roles of collections": ("- include_role: {name: some.other.role}\n- include_role: {name: cordon}", "", ""),
     "sources": (
         "- template: {src: good.yml}\n- copy: {src: '{{ a }}'}\n- copy: {src: /a, remote_src: true}\n- copy: {content: a}",
         "",
@@ -80,6 +92,7 @@ FILES = {
     "an empty entry": ("-\n- debug:", "", ""),
     "a vault": ("$ANSIBLE_VAULT;1.1;AES256\n6162\n", "", ""),
     "a source from the vault": ('- copy: {src: !vault "$ANSIBLE_VAULT;1.1;AES256\\n6162", dest: /a}', "", ""),
+    "a file from the vault": ('- include_vars: {file: !vault "$ANSIBLE_VAULT;1.1;AES256\\n6162"}', "", ""),
     "other forms": (
         """
 - action: "{{ manager }} name=redis"
