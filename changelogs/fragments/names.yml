@@ -10,4 +10,5 @@ bugfixes:
   - >-
     A hook or maintenance file that includes a file such as ``steps.yml``, ``stop.yml`` or ``plan.yml`` now gets yours.
     Before, Ansible ran the collection's file of that name. Those files now begin with ``redis_ha_``.
+    The plan warns of the names that must stay, such as ``main.yml`` and those of the playbooks and roles.
   - A task file that imports a role, and then uses a lookup of that role in ``with_``, is no longer refused.

@@ -134,9 +134,11 @@ class TaskReader:
         name = shlex.split(name)[0] if action == "script" else name
         below, own = _SOURCE_FOLDERS[action], [os.path.dirname(path), *self._own_folders]
         try:
-            self._loader.path_dwim_relative_stack([self._role, *own], below, name)
+            found = self._loader.path_dwim_relative_stack([self._role, *own], below, name)
         except AnsibleFileNotFound:
             yield _not_found(path, name, [place for folder in own for place in (os.path.join(folder, below), folder)])
+        else:
+            yield from _hidden(path, name, found)
 
     def _of_role(self, path: str, name: Any) -> Iterator[Fault]:
         # A template, or the full name of a collection's role.
@@ -144,8 +146,11 @@ class TaskReader:
             return
         playbook = self._loader.get_basedir()
         folders = [os.path.join(playbook, "roles"), *constants.DEFAULT_ROLES_PATH, playbook, os.getcwd()]
-        places = (os.path.join(it, os.path.expanduser(name)) for it in (str(_COLLECTION / "roles"), *folders))
-        if not any(map(os.path.exists, places)):
+        is_found = any(os.path.exists(os.path.join(it, os.path.expanduser(name))) for it in folders)
+        # A hook may well mean a role of this collection by its short name.
+        if (ours := _COLLECTION / "roles" / name).is_dir():
+            yield from _hidden(path, name, str(ours)) if is_found or os.path.isdir(f"roles/{name}") else ()
+        elif not is_found:
             yield _not_found(path, name, folders)._replace(cause=f"{path} needs the role {name}, which was not found")
 
     def _in_module_task(self, path: str, task: dict[str, Any], module: str) -> Iterator[Fault]:
@@ -178,6 +183,8 @@ class TaskReader:
         found = next(map(os.path.abspath, filter(os.path.isfile, places)), "")
         if not found:
             yield _not_found(files[-1], name, [os.path.abspath("tasks"), os.path.dirname(files[0]), *self._own_folders])
+        elif is_of_the_collection(found):
+            yield from _hidden(files[-1], name, found)
         elif os.path.realpath(found) not in map(os.path.realpath, files):
             self._names[found] = name
             yield from self.faults(*files, found)
@@ -186,6 +193,12 @@ class TaskReader:
 def is_of_the_collection(path: str) -> bool:
     """Return whether ``path`` is among the roles or playbooks of this collection."""
     return any(Path(path).resolve().is_relative_to(_COLLECTION / part) for part in ("roles", "playbooks"))
+
+
+def _hidden(path: str, name: str, found: str) -> Iterator[Fault]:
+    if is_of_the_collection(found) and not os.path.isabs(name):
+        cause = f"{path} names {name}, for which Ansible takes the collection's {found}"
+        yield Fault(cause, "Rename yours, or give its full path", is_reached=False)
 
 
 def _not_found(path: str, name: str, folders: Sequence[str]) -> Fault:

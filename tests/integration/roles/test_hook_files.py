@@ -88,3 +88,15 @@ def test_plan_warns_of_exactly_the_names_that_ansible_does_not_find(own):
 
     ended = own.run(play(role_task("failover"), hosts="east1", vars={"failover_after_tasks": "hooks/all.yml"}))
     assert (ended.status, ended.shown("LOST"), "may fail" in ended.text) == (0, [], False)
+
+
+def test_plan_warns_of_exactly_the_names_for_which_ansible_takes_a_file_of_the_collection(own):
+    own.write("hooks/main.yml", [say("OWN", "imported")])
+    own.write("hooks/vars/main.yml", {"a": "own"})
+    own.write("hooks/cordon.yml", [say("OWN", "included")])
+    hook = [{"import_tasks": "main.yml"}, {"include_vars": "main.yml"}, say("HAS", "{{ a | default('none') }}")]
+    own.write("hooks/before.yml", [*hook, {"include_tasks": "cordon.yml"}])
+    ended = own.type(f"{FAILOVER} -e failover_before_tasks=hooks/before.yml")
+    assert (ended.shown("OWN"), ended.shown("HAS")) == (["imported"], ["none"])
+    hidden = re.findall(r"for which Ansible takes the collection's \S+/(\w+/\w+\.yml)", ended.text)
+    assert set(hidden) == {"vars/main.yml", "playbooks/cordon.yml"}

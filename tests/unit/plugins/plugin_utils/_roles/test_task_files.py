@@ -122,10 +122,14 @@ for line in sys.stdin:
 
 
 @pytest.fixture(scope="module")
-def examine():
+def examine(tmp_path_factory):
     """Calls the function in another process, because Ansible's loader of collections would change this one."""
     with subprocess.Popen(
-        [sys.executable, "-c", EXAMINER], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
+        [sys.executable, "-c", EXAMINER],
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        text=True,
+        cwd=tmp_path_factory.mktemp("site"),
     ) as process:
 
         def call(*arguments):
@@ -172,3 +176,29 @@ def test_failure_tasks_are_rejected_only_if_ansible_cannot_load_them(examine, tm
     can_load = Version(__version__).release >= (2, 19)
     said = [found["rejected"]["failure_tasks"], *found["warnings"]]
     assert ["is a playbook" in it for it in said] == ([False, True] if can_load else [True])
+
+
+@pytest.mark.parametrize(
+    ("role", "task", "ours"),
+    [
+        ("failover", "include_tasks: main.yml", "roles/failover/tasks/main.yml"),
+        ("replace_host", "include_vars: main.yml", "roles/replace_host/vars/main.yml"),
+        ("rolling", "include_tasks: host.yml", "roles/rolling/tasks/host.yml"),
+        ("rolling", "include_tasks: drain.yml", "playbooks/drain.yml"),
+        ("rolling", "include_tasks: imports.yml", "roles/rolling/tasks/end.yml"),
+        ("rolling", "include_role: {name: report}", "roles/report"),
+        ("rolling", "import_tasks: end.yml", ""),
+        ("rolling", "include_tasks: steps.yml", ""),
+        ("failover", "include_tasks: host.yml", ""),
+    ],
+)
+def test_plan_warns_if_a_file_of_the_collection_hides_the_users(role, task, ours, examine, tmp_path):
+    for name in ("main", "host", "end", "drain", "steps"):
+        (tmp_path / f"{name}.yml").write_text("[]")
+    (tmp_path / "roles/report").mkdir(parents=True)
+    (tmp_path / "imports.yml").write_text("- import_tasks: end.yml")
+    (tmp_path / "work.yml").write_text(f"- {task}")
+    playbook = tmp_path if "role" in task else CHECKOUT / "playbooks"
+    found = examine({"after_tasks": str(tmp_path / "work.yml")}, role, [str(playbook)])
+    assert not found["rejected"]["after_tasks"]
+    assert [f"the collection's {CHECKOUT / ours}." in it for it in found["warnings"]] == [True] * bool(ours)
