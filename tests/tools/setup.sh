@@ -115,7 +115,8 @@ ensure_venv_module() {
   install_packages "$("$python" -c 'import sys; print("python%d.%d-venv" % sys.version_info[:2])')"
 }
 
-# Some tests need more than Python: Node.js for its Redis clients, a browser to look at the report, and Docker for hosts in containers.
+# Some tests need more than Python: Node.js for its Redis clients, a browser to look at the report, Docker for hosts in containers, and
+# mmdebstrap for the image of the hosts with systemd.
 ensure_test_tools() {
   local browser=() node=() log=$cache/setup-tools.log
   : >"$log"
@@ -125,7 +126,11 @@ ensure_test_tools() {
   grep -q libatomic.so.1 <(PATH=$PATH:/sbin:/usr/sbin ldconfig -p) || browser+=(libatomic1)
   [ "${#node[@]}" -eq 0 ] || install_or_skip 'tests with clients of Node.js' "${node[@]}"
   [ "${#browser[@]}" -eq 0 ] || install_or_skip 'tests that look at reports in a browser' "${browser[@]}"
-  command -v ssh >/dev/null || install_or_skip 'the scenario with SSH' openssh-client
+  command -v ssh >/dev/null || install_or_skip 'the tests that log in with SSH' openssh-client
+  # The real hosts need root, so other users have no use for these.
+  if [ "$(id -u)" -eq 0 ] && ! { command -v mmdebstrap && command -v ip; } >/dev/null; then
+    install_or_skip 'the tests on real hosts' iproute2 mmdebstrap
+  fi
   if ! docker version >/dev/null 2>&1 && ! { command -v dockerd && command -v docker && command -v mmdebstrap && command -v ip; } >/dev/null; then
     install_engine
   fi

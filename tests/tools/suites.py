@@ -54,6 +54,8 @@ SCRIPTS = (
     "molecule/failover/files/state.sh",
     "molecule/site/files/service.sh",
     "roles/rolling/files/redis_ha_pending_edits.sh",
+    "tests/lab/hosts/host.sh",
+    "tests/lab/hosts/image.sh",
     "tests/tools/setup.sh",
 )
 """All shell scripts of the checkout."""

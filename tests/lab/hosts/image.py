@@ -1,0 +1,49 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Builds the root file system of the hosts, once for each version of `image.sh`."""
+
+from __future__ import annotations
+
+import hashlib
+import shutil
+import tempfile
+from pathlib import Path
+
+from lab.errors import NotAvailableError
+from lab.hosts.commands import run
+from lab.servers.binaries import cache_folder, debian_mirrors, download_packages, find_mirror_for_suite, install_lock
+
+USER = "deploy"
+"""The login user of each host. Its sudo wants no password."""
+UPGRADE_SUFFIX = "+lab1"
+"""How the versions of the packages end after the upgrade."""
+_RECIPE = Path(__file__).with_name("image.sh")
+_SUITE = "bookworm"
+_BUILD_TIMEOUT_S = 900
+
+
+def ensure_image() -> Path:
+    """Return the folder of the root file system, and build it if it is missing."""
+    folder = cache_folder() / f"host-image-{hashlib.sha256(_RECIPE.read_bytes()).hexdigest()[:12]}"
+    if not folder.is_dir():
+        with install_lock("host-image"):
+            # Another process may have built it while this one waited for the lock.
+            if not folder.is_dir():
+                _build(folder)
+    return folder / "root"
+
+
+def _build(folder: Path) -> None:
+    if not shutil.which("mmdebstrap"):
+        raise NotAvailableError("the image of the real hosts needs mmdebstrap: sudo apt-get install mmdebstrap")
+    with tempfile.TemporaryDirectory(dir=folder.parent, prefix=".host-image-") as name:
+        work = Path(name)
+        archives = download_packages(_SUITE, "redis-server redis-sentinel", work / "download")
+        upgrade = [archive for archive in archives if archive.name.startswith("redis-")]
+        # The image has setuid programs, which other users of this machine must not reach.
+        (work / "image").mkdir(0o700)
+        mirror = find_mirror_for_suite(_SUITE) or debian_mirrors()[0]
+        # In a mount namespace of its own, even a killed build leaves nothing mounted.
+        run("unshare", "--mount", _RECIPE, work / "image" / "root", mirror, *upgrade, timeout_s=_BUILD_TIMEOUT_S)
+        (work / "image").rename(folder)
