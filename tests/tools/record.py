@@ -4,7 +4,8 @@
 """Run a release on real servers, and keep what it returned and wrote: `record.py VERSION`, after `surface.py VERSION`.
 
 results.txt has the keys of the results of its examples. baseline.json, history.jsonl, pending.json and the state files are as the release wrote them.
-cordon.json has the `replica-priority` of a node before its cordon, and with it. plays.json has how the plays of lab/releases/plays.py end.
+cordon.json has the `replica-priority` of a node before its cordon, and with it.
+plays.json has how the plays of lab/releases/plays.py end, where that differs from the release before.
 cordon-unsaved.json has the settings of a node whose cordon was not saved. redis.conf.applied is from the example project.
 """
 
@@ -18,6 +19,7 @@ import sys
 from collections.abc import Mapping, Sequence
 from fnmatch import fnmatchcase
 from pathlib import Path
+from typing import Any
 
 from tools.surface import unpacked
 
@@ -31,12 +33,15 @@ from lab.releases.records import (
     HOSTS,
     RELEASES,
     inventory_for_examples,
+    read_patched_file,
     render_applied_config,
     result_keys,
     run_examples,
+    store_patched_file,
     store_public_names,
 )
 from lab.runners.playbooks import PlaybookRun, Workspace
+from lab.servers.binaries import install_lock
 from lab.servers.replica_priority import priority
 from lab.sites.user_plays import two_deployments
 
@@ -152,20 +157,23 @@ def record_stored(release: str, tree: Path, folder: Path) -> None:
             (folder / "redis.conf.applied").write_text(render_applied_config(tree, workspace))
 
 
-def record_plays(tree: Path, folder: Path, patterns: Sequence[str]) -> None:
+def store_outcome(release: str, name: str, outcome: dict[str, Any]) -> None:
+    """Keep how one play has ended on a release, and forget the plays that no longer exist."""
+    # A recording of another release rewrites the same files.
+    with install_lock("recorded-plays"):
+        found = read_patched_file("plays.json").get(release, {}) | {name: outcome}
+        store_patched_file(release, "plays.json", {play: found[play] for play in CASES if play in found})
+
+
+def record_plays(release: str, tree: Path, patterns: Sequence[str]) -> None:
     """Keep how the plays end whose names match one of some patterns."""
-    path = folder / "plays.json"
     with two_deployments() as servers:
         for name in (
-            name for name in recorded_play_names(folder.name) if any(fnmatchcase(name, pattern) for pattern in patterns)
+            name for name in recorded_play_names(release) if any(fnmatchcase(name, pattern) for pattern in patterns)
         ):
             with CASES[name].site(*servers) as site:
                 ended = CASES[name].run(site, ANSIBLE_COLLECTIONS_PATH=str(tree.parents[2]))
-                found = {
-                    **(json.loads(path.read_text()) if path.exists() else {}),
-                    name: comparable_play_outcome(site, ended),
-                }
-            path.write_text(json.dumps({name: found[name] for name in CASES if name in found}, indent=1) + "\n")
+                store_outcome(release, name, comparable_play_outcome(site, ended))
 
 
 def main(arguments: Sequence[str]) -> None:
@@ -179,7 +187,7 @@ def main(arguments: Sequence[str]) -> None:
     with unpacked(COMMITS[given.release]) as tree:
         if not given.plays:
             record_stored(given.release, tree, FOLDER / given.release)
-        record_plays(tree, FOLDER / given.release, given.plays or ["*"])
+        record_plays(given.release, tree, given.plays or ["*"])
 
 
 if __name__ == "__main__":

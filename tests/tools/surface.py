@@ -3,8 +3,9 @@
 
 """Write down what users can rely on in a release: `surface.py VERSION`. The result is kept in tests/releases.
 
-surface.txt has one public name or default on each line. examples.json has its examples. Both are read from the files of the commit: none of its
-code runs. Other tests hold the documentation of modules and roles against what these really take and return.
+surface.txt has one public name or default on each line. examples.json has how its examples differ from those of the release before.
+Both are read from the files of the commit: none of its code runs. Other tests hold the documentation of modules and roles
+against what these really take and return.
 """
 
 from __future__ import annotations
@@ -25,7 +26,7 @@ from typing import Any
 
 import yaml
 
-from lab.releases.records import COMMITS, FOLDER, RELEASES, store_public_names
+from lab.releases.records import COMMITS, FOLDER, RELEASES, store_patched_file, store_public_names
 
 ROOT = Path(__file__).resolve().parents[2]
 COLLECTION = "redis_ha.sentinel."
@@ -234,10 +235,9 @@ def main(arguments: Sequence[str]) -> None:
     )
     release = parser.parse_args(arguments).release
     with unpacked(COMMITS[release]) as tree:
-        folder = FOLDER / release
-        folder.mkdir(parents=True, exist_ok=True)
+        (FOLDER / release).mkdir(parents=True, exist_ok=True)
         store_public_names(release, "surface.txt", surface(tree))
-        (folder / "examples.json").write_text(json.dumps(examples(tree), indent=1) + "\n")
+        store_patched_file(release, "examples.json", examples(tree))
 
 
 if __name__ == "__main__":

@@ -46,7 +46,7 @@ def test_outcomes_of_all_compatibility_plays_are_recorded_for_past_releases():
     assert LAST_RELEASE in releases_with_file("plays.json")
     assert recorded_play_names(LAST_RELEASE) == list(CASES)
     for release in releases_with_file("plays.json"):
-        assert list(recorded_outcomes(release)) == recorded_play_names(release), release
+        assert sorted(recorded_outcomes(release)) == sorted(recorded_play_names(release)), release
 
 
 @pytest.mark.ci

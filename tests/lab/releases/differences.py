@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Mapping
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
@@ -16,7 +15,7 @@ from packaging.version import Version
 
 from lab.checkout import CHECKOUT
 from lab.releases.plays import CASES, comparable_play_outcome, recorded_play_names
-from lab.releases.records import read_recorded_file, releases_with_file
+from lab.releases.records import read_patched_file, releases_with_file
 from lab.sites.user_plays import PlayOutcome, UserProject
 
 V1_0, V1_1, V1_2, V1_3, V1_4, V1_5 = "1.0.0", "1.1.0", "1.2.0", "1.3.0", "1.4.0", "1.5.0"
@@ -138,8 +137,7 @@ def upgrade_steps_since(release: str) -> str:
 
 def recorded_outcomes(release: str) -> dict[str, dict[str, Any]]:
     """How each play has ended on a release."""
-    found: dict[str, dict[str, Any]] = json.loads(read_recorded_file(release, "plays.json"))
-    return found
+    return read_patched_file("plays.json")[release]
 
 
 def unexplained_differences(name: str, here: Mapping[str, Any]) -> list[str]:

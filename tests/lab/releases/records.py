@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.checkout import CHECKOUT
+from lab.releases.patches import apply_patch, make_patch
 from lab.runners.manual_pages import replace_example_addresses
 from lab.runners.playbooks import PlaybookRun, Workspace
 from lab.servers.deployment import Deployment
@@ -105,10 +106,35 @@ def releases_with_distinct_file(name: str) -> list[str]:
     return list({read_recorded_file(release, name): release for release in releases_with_file(name)}.values())
 
 
+def read_patched_file(name: str) -> dict[str, dict[str, Any]]:
+    """The whole data of plays.json or examples.json, by release. Each file is a patch for the data of the release before."""
+    by_release = {}
+    data: dict[str, Any] = {}
+    for release in releases_with_file(name):
+        data = by_release[release] = apply_patch(data, json.loads(read_recorded_file(release, name)))
+    return by_release
+
+
+def store_patched_file(release: str, name: str, data: dict[str, Any]) -> None:
+    """Replace the data of one release in plays.json or examples.json.
+
+    The patch of the next release is rewritten too. Otherwise that release would inherit an outcome that it never had.
+    """
+    by_release = read_patched_file(name) | {release: data}
+    patches = {}
+    earlier: dict[str, Any] = {}
+    for other in (other for other in RELEASES if other in by_release):
+        patches[other] = make_patch(earlier, by_release[other])
+        earlier = apply_patch(earlier, patches[other])
+    for other, patch in patches.items():
+        (FOLDER / other / name).write_text(json.dumps(patch, indent=1) + "\n")
+
+
 def documented_examples(release: str) -> dict[str, Any]:
     """The examples of a release: `modules`, `plays` and `commands`."""
-    found: dict[str, Any] = json.loads(read_recorded_file(release, "examples.json"))
-    return found
+    found = read_patched_file("examples.json")[release]
+    # A patch keeps no order of keys, and the examples run in this one.
+    return {**found, "modules": dict(sorted(found["modules"].items()))}
 
 
 def _play(tasks: Sequence[Mapping[str, Any]], hosts: str = "localhost") -> dict[str, Any]:
