@@ -39,6 +39,11 @@ PAUSED_TWICE = "the run made a second move, so writes were paused twice"
 
 _READ_ONLY = ("permission denied", "operation not permitted", "read-only file system", "resource busy")
 """How the C library words these causes. A single mounted file is busy. A full disk is a fault, and is not among them."""
+_HIDDEN_BY_LOGGING = ("illegal seek", "invalid seek")
+"""The server logs the cause before it replies. If ``logfile`` is a pipe, such as /dev/stdout, that overwrites ``errno``.
+
+The real cause is then unknown, but such a log is typical of containers, whose files are often mounted read-only.
+"""
 
 UNWRITABLE_REMEDY = (
     "Let the server's user write to the configuration file and to its folder (in a container, mount the folder instead"
@@ -66,15 +71,17 @@ def roles_not_saved(errors: Mapping[Address, str]) -> str:
     """Return a message that names the nodes on which CONFIG REWRITE failed. An error that they share is quoted once."""
     nodes_by_error: dict[str, list[str]] = {}
     for address, error in sorted(errors.items()):
-        nodes_by_error.setdefault(error, []).append(str(address))
+        is_hidden = error.lower().endswith(_HIDDEN_BY_LOGGING)
+        hint = "; the log has the real cause, such as a read-only file or a full disk" * is_hidden
+        nodes_by_error.setdefault(error + hint, []).append(str(address))
     where = " and on ".join(f"{', '.join(nodes)} ({error})" for error, nodes in nodes_by_error.items())
     roles = "its old role" if len(errors) == 1 else "their old roles"
     return f"CONFIG REWRITE failed on {where}, so a restart may bring back {roles} and settings"
 
 
 def are_read_only(errors: Collection[str]) -> bool:
-    """Return whether there are replies to ``CONFIG REWRITE``, and all of them say that the file may not be replaced."""
-    return bool(errors) and all(error.lower().endswith(_READ_ONLY) for error in errors)
+    """Return whether there are replies to ``CONFIG REWRITE``, and all of them fit a file that may not be replaced."""
+    return bool(errors) and all(error.lower().endswith(_READ_ONLY + _HIDDEN_BY_LOGGING) for error in errors)
 
 
 def not_saved_warning(errors: Mapping[Address, str]) -> str:

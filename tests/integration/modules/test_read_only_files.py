@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import subprocess
+from dataclasses import replace
 
 import pytest
 
@@ -31,6 +32,7 @@ def assert_one_warning(result, nodes):
     (note,) = about_files(result)
     assert note.startswith("warning: ")
     assert "second master" in note
+    assert ("the log has the real cause" in note) == ("Illegal seek" in note)
     assert [node for node in nodes if node.address not in note] == []
 
 
@@ -50,6 +52,23 @@ def test_switchover_and_failback_succeed_with_one_warning_that_its_remedy_turns_
         assert about_files(run("failover", deployment, check_mode=True)) == (known if spec != "redis-6.0" else [])
         back = run("failover", deployment, target=old.address, rewrite_config=False)
         assert (back["outcome"], about_files(back), deployment.master()) == ("switched", [], old)
+
+
+@pytest.mark.parametrize(("spec", "layout"), list(zip(MAIN_SPECS, LAYOUTS, strict=False)))
+def test_switchover_succeeds_with_the_warning_if_logging_to_a_pipe_hides_the_error(spec, layout):
+    with Deployment(spec, down_after_ms=10_000) as deployment:
+        for node in deployment.nodes():
+            node.config_path.write_text(f"{node.config_path.read_text()}logfile /dev/stdout\n")
+            node.server = replace(node.server, argv=("bash", "-c", 'exec "$@" > >(cat)', "bash", *node.server.argv))
+        with read_only_files(deployment, layout):
+            old = deployment.master()
+            moved = run("failover", deployment)
+            assert_one_warning(moved, deployment.nodes())
+            assert "Illegal seek; the log has the real cause" in about_files(moved)[0]
+
+            deployment.wait_ready()
+            back = run("failover", deployment, target=old.address, rewrite_config=False)
+            assert (back["outcome"], about_files(back), deployment.master()) == ("switched", [], old)
 
 
 @pytest.mark.parametrize("spec", MAIN_SPECS)

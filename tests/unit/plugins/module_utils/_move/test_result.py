@@ -90,6 +90,7 @@ def test_no_op_run_notes_config_rewrite_error_without_failing(error: str, note: 
 
 
 DENIED, FULL = "ERR Rewriting config file: Permission denied", "ERR Rewriting config file: No space left on device"
+OF_THE_LOG = "ERR Rewriting config file: Illegal seek"
 
 
 @pytest.mark.parametrize(
@@ -101,6 +102,9 @@ DENIED, FULL = "ERR Rewriting config file: Permission denied", "ERR Rewriting co
             "switched",
         ),
         ((DENIED, DENIED, "ERR The server is running without a config file"), "switched"),
+        ((DENIED, OF_THE_LOG, "ERR Rewriting config file: Invalid seek"), "switched"),
+        ((OF_THE_LOG, OF_THE_LOG, ""), "incomplete"),
+        ((OF_THE_LOG, OF_THE_LOG, FULL), "incomplete"),
         ((DENIED, DENIED, ""), "incomplete"),
         ((DENIED, DENIED, FULL), "incomplete"),
         ((FULL, FULL, FULL), "incomplete"),
