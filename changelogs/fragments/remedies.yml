@@ -6,3 +6,6 @@ bugfixes:
   - >-
     A switchover or recovery with read-only configuration files now succeeds with the usual warning if the nodes log
     to a pipe, as with ``logfile /dev/stdout``. They answer "Illegal seek" then, which made the run ``incomplete``.
+  - >-
+    drill - if Sentinel and the inventory have different names for the master's host, the refusal now also says to set
+    ``drill_host``. Before, two refusals pointed at each other.

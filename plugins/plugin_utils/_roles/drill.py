@@ -107,9 +107,13 @@ def refusal(run: DrillRun) -> str:
     master = run.precheck.snapshot.master
     if master and master != run.old_master:
         if _may_be_the_same(master, expected):
+            # The master's address alone would only lead to the refusal below.
+            lost_host = "" if run.host or host_of(master, run.hosts) else run.host_to_stop
+            also = f", and drill_host to {lost_host}" if lost_host else ""
             return (
                 f"Sentinel shows the master as {master}, and the inventory does not show whether that is {expected}. "
-                f"If it is, set expected_master to {master}. If not, find out what moved the master. Nothing was done."
+                f"If it is, set expected_master to {master}{also}. If not, find out what moved the master. "
+                "Nothing was done."
             )
         return (
             f"The master is {master}, not {expected} as expected. Check expected_master, or find out what moved the "
@@ -122,10 +126,12 @@ def refusal(run: DrillRun) -> str:
         )
     if not run.host_to_stop:
         cause = misspelt_host(expected.rpartition(":")[0], run.hosts) or (
-            f"No host of the inventory is known to have the address of {expected}. "
-            f"Name the master's host in drill_host, or set redis_ha_address on that host to {host_part(expected)}."
+            f"No host of the inventory is known to have the address of {expected}."
         )
-        return f"{cause} Nothing was done."
+        return (
+            f"{cause} Name the master's host in drill_host, or set redis_ha_address on that host to "
+            f"{host_part(expected)}. Nothing was done."
+        )
     return _login_refusal(run)
 
 

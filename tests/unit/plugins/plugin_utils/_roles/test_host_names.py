@@ -115,6 +115,31 @@ def test_drill_and_failback_name_the_nearest_host():
     assert said in plan_failback({"targets": {"shop": "bd21:6379"}, "masters": SHOP, "inventory": ["db21"]})["refusal"]
 
 
+SHORT, LONG = "redis-1", "redis-1.example.com"
+
+
+def drill_refusal(expected, **more):
+    given = {"precheck": {"snapshot": {"master": f"{SHORT}:6379"}}, "hosts": by_name(LONG), **more}
+    return drill.flow(seen(expected_master=f"{expected}:6379", **given))["refusal"]
+
+
+def test_drill_gives_the_nearest_name_together_with_remedies_that_work():
+    assert drill_refusal(SHORT) == (
+        f"The inventory has no host {SHORT}; the nearest name is {LONG}. Name the master's host in drill_host, or set"
+        f" redis_ha_address on that host to {SHORT}. Nothing was done."
+    )
+    assert drill_refusal(SHORT, host=LONG) == ""
+    assert drill_refusal(SHORT, hosts={LONG: [SHORT, LONG]}) == ""
+
+
+@pytest.mark.parametrize(
+    ("more", "also"),
+    [({}, f", and drill_host to {LONG}"), ({"host": LONG}, ""), ({"hosts": by_name(LONG, SHORT)}, "")],
+)
+def test_drill_that_corrects_the_expected_master_also_names_the_host_if_that_would_be_missed(more, also):
+    assert f"set expected_master to {SHORT}:6379{also}. If not" in drill_refusal(LONG, **more)
+
+
 @pytest.mark.parametrize(
     ("host", "limit", "outside"),
     [("db1", ["db1", "db2"], "db3"), ("db2", ["db2"], ""), ("db1", ["db1", "db2", "db3"], ""), ("db1", [], "")],
