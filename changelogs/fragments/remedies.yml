@@ -9,3 +9,6 @@ bugfixes:
   - >-
     drill - if Sentinel and the inventory have different names for the master's host, the refusal now also says to set
     ``drill_host``. Before, two refusals pointed at each other.
+  - >-
+    If Sentinel does not list a replica that announces a host name, the remedy now names ``resolve-hostnames``. It used
+    to advise ``replica-announced yes``, which does not help there.

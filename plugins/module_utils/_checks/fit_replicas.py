@@ -24,7 +24,7 @@ from .._state.access import node_check
 from .._state.eligibility import Eligibility, assess_replicas, evicts_less, last_info, reason_remedy, skipped_writes
 from .._state.node_state import WITHOUT_LINK, node_state
 from .context import CheckContext, once_per_context
-from .replicas import check_replicas_exist, replica_entries
+from .replicas import check_replicas_exist, how_to_resolve, replica_entries
 from .spec import CheckSpec
 
 RECONNECT_S = 2.0
@@ -55,6 +55,7 @@ _HEALTH_REMEDIES = {
 }
 
 _FAULTS_OF_ANY_REPLICA = ("older_version", "incomplete")
+_SYMPTOMS_OF_UNLISTED = ("target_stale", "target_down", "node_unreachable")
 _NOT_QUERIED = ("node_auth", "node_tls", "node_not_permitted", "node_clients", "node_unreachable")
 
 
@@ -170,6 +171,8 @@ def _texts(reasons: Iterable[tuple[str, str]]) -> str:
 
 
 def _replica_remedy(context: CheckContext, address: Address, code: str) -> str:
+    if code in _SYMPTOMS_OF_UNLISTED and (remedy := how_to_resolve(context.snapshot, [address])):
+        return remedy
     if code.startswith("node_") and code != "node_held":
         return node_check(context.snapshot, context.snapshot.node(address) or NodeView(address)).remedy
     return _HEALTH_REMEDIES.get(code) or reason_remedy(

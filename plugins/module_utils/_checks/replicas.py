@@ -8,7 +8,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 
 from .._model.address import Address
 from .._model.condition import Condition
@@ -29,6 +29,24 @@ _SHOW_IT = (
     " Sentinel's list: send it CONFIG SET replica-announced yes, and {save}. Then wait until Sentinel lists it, at"
     " most ten seconds."
 )
+FIRST_WITH_RESOLVE_HOSTNAMES = (6, 2, 0)
+"""Older Sentinels lack the setting, and always resolve names."""
+
+
+def how_to_resolve(snapshot: Snapshot, replicas: Collection[Address]) -> str:
+    """Return the remedy if Sentinel may be ignoring some of ``replicas`` for their host names, or an empty string."""
+    unlisted = [it for it in unlisted_replicas(snapshot) if it.address in replicas]
+    # Sentinel does connect to a replica that is merely hidden by ``replica-announced no``.
+    named = [it for it in unlisted if is_name(it.address) and not it.watchers]
+    if not named:
+        return ""
+    has_setting = any(view.version >= FIRST_WITH_RESOLVE_HOSTNAMES for view in snapshot.monitoring_sentinels)
+    send = ", and send every Sentinel SENTINEL CONFIG SET resolve-hostnames yes" * has_setting
+    may_hide = any(not it.reachable or it.info.get("replica_announced") == "0" for it in unlisted)
+    return (
+        "Sentinel ignores a replica that announces a host name, unless it resolves that name. Check that the Sentinels'"
+        f" hosts can resolve {joined(dict.fromkeys(it.address.host for it in named))}{send}. Then wait ten seconds."
+    ) + " It also hides a replica that has replica-announced no." * may_hide
 
 
 def check_replicas_exist(snapshot: Snapshot) -> list[Check]:
@@ -42,7 +60,8 @@ def check_replicas_exist(snapshot: Snapshot) -> list[Check]:
                 "no_replica",
                 f"no Sentinel lists a replica of {snapshot.master_name}, but these are attached to the master: "
                 + joined(node.address for node in unlisted),
-                _SHOW_IT.format(save=how_to_save(*unlisted)),
+                how_to_resolve(snapshot, [it.address for it in unlisted])
+                or _SHOW_IT.format(save=how_to_save(*unlisted)),
             )
         ]
     return [
@@ -110,8 +129,9 @@ def _unlisted(context: CheckContext, entries: Mapping[Address, object]) -> list[
         finding(
             WARNING,
             f"{attached.address} is attached to the master, and no Sentinel lists it",
-            "If it is new, wait ten seconds. Otherwise check it for replica-announced no: Sentinel does not list such"
-            " a replica, but could still promote it.",
+            how_to_resolve(context.snapshot, [attached.address])
+            or "If it is new, wait ten seconds. Otherwise check it for replica-announced no: Sentinel does not list"
+            " such a replica, but could still promote it.",
         )
         for attached in master.replication.attached
         # A program that only reads the stream of changes attaches with port 0.
@@ -147,10 +167,11 @@ def check_hidden_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Check]
                 "no lagging replica was seen that Sentinel could promote but does not list",
             )
         ]
-    return [hidden_check(behind, "may lack writes, and Sentinel could promote it although SENTINEL REPLICAS omits it")]
+    what = "may lack writes, and Sentinel could promote it although SENTINEL REPLICAS omits it"
+    return [hidden_check(snapshot, behind, what)]
 
 
-def hidden_check(replicas: Iterable[Eligibility], what: str) -> Check:
+def hidden_check(snapshot: Snapshot, replicas: Iterable[Eligibility], what: str) -> Check:
     """Return the critical finding for replicas that Sentinel does not list, being new or ``replica-announced no``.
 
     ``what`` describes the problem, and follows each replica's address in the message.
@@ -159,7 +180,8 @@ def hidden_check(replicas: Iterable[Eligibility], what: str) -> Check:
     return refusal(
         "hidden_replica",
         "; ".join(f"{it.address} {what}" + (f" ({it.why_not})" if it.why_not else "") for it in listed),
-        "Check that the replica is reachable. If Sentinel does not list it within ten seconds, send it CONFIG SET "
+        how_to_resolve(snapshot, [it.address for it in listed])
+        or "Check that the replica is reachable. If Sentinel does not list it within ten seconds, send it CONFIG SET "
         "replica-announced yes, or CONFIG SET replica-priority 0 so that it is never promoted. Then wait ten "
         "seconds, and run again.",
     )

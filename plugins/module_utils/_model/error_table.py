@@ -174,7 +174,7 @@ SECTIONS = (
                 "A Sentinel does not know one of the others, cannot reach it, or receives no hello messages from it.",
                 "Fix their network or passwords.",
             ),
-            "no_replica": Row("Sentinel lists no replica.", "Attach one, or set `replica-announced yes`."),
+            "no_replica": Row("Sentinel lists no replica.", "Attach one. If one is attached, see `hidden_replica`."),
             "no_failover": Row(
                 "The new master of a failover is down, and too few Sentinels are free to replace it. [No node takes "
                 "writes](../runbooks/master-down.md).",
@@ -255,9 +255,10 @@ SECTIONS = (
                 "A Sentinel lists one server at several addresses.", "Let it announce one, then run `forget`."
             ),
             "hidden_replica": Row(
-                "A replica is missing from Sentinel's list, usually because of `replica-announced no`. Either the "
-                "switchover needs it, or Sentinel could promote it instead of the chosen one.",
-                "Set `replica-announced yes` or `replica-priority 0`, and wait ten seconds.",
+                "A replica is missing from Sentinel's list, usually because of `replica-announced no` or a host name. "
+                "Either the switchover needs it, or Sentinel could promote it instead of the chosen one.",
+                "Set `replica-announced yes` or `replica-priority 0`. For a host name, give the Sentinels "
+                "`resolve-hostnames yes`. Then wait ten seconds.",
             ),
             "server_too_old": Row(
                 "A server is older than 6.0.",

@@ -38,6 +38,7 @@ from .who_promotes import find_promoter
 
 HARMS_AS_MASTER = ("target_too_small", REFUSES_WRITES)
 """Reason codes for replicas that can be promoted, but would then evict keys or reject writes."""
+_UNLISTED = "is listed by no reachable Sentinel, so this run cannot choose it"
 
 
 @dataclass(frozen=True)
@@ -173,7 +174,7 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsub
     unwanted = _unwanted_hidden(move)
     if unwanted and move.promoter.by == PromotedBy.SENTINEL:
         text = f"is listed by no reachable Sentinel, but Sentinel might promote it instead of {target.address}"
-        raise refuse([hidden_check(unwanted, text)])
+        raise refuse([hidden_check(snapshot, unwanted, text)])
     return move
 
 
@@ -322,7 +323,7 @@ def _choose(
             ]
         )
     if not allowed:
-        raise refuse([hidden_check(eligibility, "is listed by no reachable Sentinel, so this run cannot choose it")])
+        raise refuse([hidden_check(snapshot, eligibility, _UNLISTED)])
     suited, notes = best_suited(snapshot, request, allowed, compared)
     if not suited:
         raise refuse(_why_no_replica_is_eligible(snapshot, request, allowed, compared))
@@ -383,7 +384,7 @@ def _named(snapshot: Snapshot, request: Request, target: Address, eligibility: l
         )
     require_target_not_avoided(snapshot, request, named.address)
     if named.hidden:
-        raise refuse([hidden_check([named], "is listed by no reachable Sentinel, so this run cannot choose it")])
+        raise refuse([hidden_check(snapshot, [named], _UNLISTED)])
     if not named.eligible:
         raise refuse(
             [

@@ -193,6 +193,48 @@ def test_controller_reaching_only_one_sentinel_gets_one_root_cause_and_address_m
         switch(deployment, deployment.replicas()[0], sentinels=given, address_map=completed)
 
 
+@pytest.mark.parametrize("server", SERVERS)
+@pytest.mark.parametrize(
+    "names", [NAMES[1:], NAMES[2:], ("localhost",)], ids=["both replicas", "one replica", "name that resolves here"]
+)
+def test_remedy_for_replica_that_announces_a_name_turns_on_resolve_hostnames(
+    names: tuple[str, ...], server: str, tmp_path: Path
+) -> None:
+    hosts = tmp_path / "hosts"
+    hosts.write_text("".join(f"127.0.0.1 {name}\n" for name in names))
+    with Deployment(with_hosts_file(find_server(server), hosts)) as deployment:
+        deployment.ask_every_second()
+        master, replicas = deployment.master(), deployment.nodes()[-len(names) :]
+        master.command("SET", "key", "kept")
+        for replica, name in zip(replicas, names, strict=True):
+            replica.command("CONFIG", "SET", "replica-announce-ip", name)
+            replica.command("CLIENT", "KILL", "TYPE", "master")
+        deployment.wait_for(lambda: set(names) <= {row[0] for row in master.command("ROLE")[2]}, 30, "the names")
+        for sentinel in deployment.sentinels:
+            sentinel.command("SENTINEL", "RESET", "mymaster")
+        deployment.wait_for(
+            lambda: (
+                list(map(len, listed_hosts(deployment))) == [2 - len(names)] * 3
+                and "known_sentinels" not in findings(deployment)
+                and "quorum" not in findings(deployment)
+            ),
+            40,
+            "the Sentinels to meet again",
+        )
+
+        command = "SENTINEL CONFIG SET resolve-hostnames yes"
+        refused = run(deployment, "failover", target=f"{names[-1]}:{replicas[-1].port}", check_mode=True)
+        remedies = [it["remedy"] for it in findings(deployment).values() if names[-1] in it["detail"]]
+        assert remedies
+        for remedy in (refused["remedy"], *remedies):
+            assert command in remedy
+            assert "replica-announced yes" not in remedy
+        for sentinel in deployment.sentinels:
+            sentinel.command(*command.split())
+        deployment.wait_ready()
+        switch(deployment, replicas[-1])
+
+
 # ---- Sentinel reports the master by name, and the master does not announce that name ----
 
 MAP = {"address_map": {NAMES[0]: HOSTS[0]}}

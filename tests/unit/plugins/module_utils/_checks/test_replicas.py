@@ -8,8 +8,10 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.replicas import how_to_resolve
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import AttachedReplica
-from unit.builders import R, S, master_node, replica_entry
+from unit.builders import R, S, master_node, replica_entry, replica_node, snapshot
 from unit.situations import (
     GONE,
     Case,
@@ -94,3 +96,29 @@ CASES = [
 @pytest.mark.parametrize("case", CASES, ids=str)
 def test_checks_report_replicas_that_are_dead_or_unlisted_by_sentinel(case: Case) -> None:
     case.verify()
+
+
+NAMED = Address("db4", 6379)
+SETTING, HIDDEN = "SENTINEL CONFIG SET resolve-hostnames yes", "replica-announced no"
+
+
+@pytest.mark.parametrize(
+    ("node", "version", "said"),
+    [
+        (replica_node(NAMED), (6, 2, 0), ["resolve db4", SETTING]),
+        (replica_node(NAMED), (6, 0, 16), ["resolve db4"]),
+        (replica_node(NAMED, info={"replica_announced": "0"}), (7, 0, 15), ["resolve db4", SETTING, HIDDEN]),
+        (unreachable(NAMED), (7, 0, 15), ["resolve db4", SETTING, HIDDEN]),
+        (replica_node(NAMED, watchers={"0123abcd": 1}), (7, 0, 15), []),
+        (replica_node(GONE), (7, 0, 15), []),
+    ],
+    ids=["name", "old Sentinel", "also hidden", "not queried", "Sentinel is connected", "IP address"],
+)
+def test_resolve_hostnames_is_advised_only_where_it_can_help(node, version, said) -> None:
+    master = master_node(
+        link={"attached": tuple(AttachedReplica(it, "online", 1000, 0) for it in (R, S, node.address))}
+    )
+    seen = snapshot(views(version=version), nodes(master, node))
+    remedy = how_to_resolve(seen, [node.address])
+    assert [text for text in ("resolve db4", SETTING, HIDDEN) if text in remedy] == said
+    assert how_to_resolve(seen, [R]) == ""
