@@ -12,3 +12,6 @@ bugfixes:
   - >-
     If Sentinel does not list a replica that announces a host name, the remedy now names ``resolve-hostnames``. It used
     to advise ``replica-announced yes``, which does not help there.
+  - >-
+    If the controller cannot resolve the master's name, a dry run on Valkey 9 no longer says that this "does not
+    prevent a switchover". It names ``address_map``, and ``replica-announce-ip`` if the master seems to lack it.

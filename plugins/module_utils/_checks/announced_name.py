@@ -11,6 +11,7 @@ from __future__ import annotations
 from .._model.finding import WARNING, Check, finding, not_known, ok
 from .._model.identity import is_name
 from .._model.snapshot import Snapshot
+from .._state.access import is_outside_network
 from .._state.saving import how_to_save
 from .difference import shown
 from .spec import CheckSpec
@@ -43,16 +44,21 @@ def check_announced_name(snapshot: Snapshot) -> list[Check]:
             )
         ]
     master = snapshot.node(address)
-    if master is None or master.profile is None or not master.profile.settings:
+    if master is not None and master.profile is not None and master.profile.settings:
+        announced = master.setting(SETTING)
+        if announced == address.host:
+            return [ok(f"the master announces itself as {shown(announced)}")]
+        has = f"announces itself as {shown(announced)}" if announced else f"has no {SETTING}"
+        cause = f"the master {has}. After"
+    elif is_outside_network(snapshot) and not all(is_name(node.address) for node in snapshot.nodes):
+        # Sentinel may switch over although we cannot ask the master. Nodes are usually configured alike.
+        cause = f"a replica by its IP address, and the master's {SETTING} cannot be read. Unless it is that name, after"
+    else:
         return [not_known("the master's settings could not be read")]
-    announced = master.setting(SETTING)
-    if announced == address.host:
-        return [ok(f"the master announces itself as {shown(announced)}")]
-    has = f"announces itself as {shown(announced)}" if announced else f"has no {SETTING}"
     return [
         finding(
             WARNING,
-            f"Sentinel knows the master as {address}, but the master {has}. After a switchover Sentinel would list it"
+            f"Sentinel knows the master as {address}, but {cause} a switchover Sentinel would list it"
             " twice, which blocks the failback and can stall a later automatic failover",
             f"Before the switchover, on {address}: CONFIG SET {SETTING} {shown(address.host)},"
             f" and {how_to_save(master)}. If the master has already moved, run redis_ha.sentinel.status, which"

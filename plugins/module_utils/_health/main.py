@@ -125,8 +125,12 @@ def _downgrade_if_harmless(check: Check, context: CheckContext) -> Check:
     """
     spec = CHECKS[check.name]
     if check.status == CRITICAL and spec.only_for_fence and context.forecast.would:
-        effect = "may prevent a later" if context.forecast.is_preliminary else "does not prevent a"
-        return replace(check, status=WARNING, detail=f"{check.detail} (this {effect} switchover)")
+        effect = "this does not prevent a switchover"
+        if context.forecast.is_preliminary:
+            effect = "this may prevent a later switchover"
+        elif any(not node.reachable and node.address in check.servers for node in context.snapshot.nodes):
+            effect = "a switchover can begin, but its post-check and the failback may fail"
+        return replace(check, status=WARNING, detail=f"{check.detail} ({effect})")
     if check.status == CRITICAL and spec.disturbed_by_failover and context.failover_leaders:
         return replace(check, status=WARNING, detail=f"{check.detail} (a failover is in progress)")
     return check

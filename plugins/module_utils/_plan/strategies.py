@@ -27,7 +27,7 @@ from .._model.notes import warning
 from .._model.release import ClosingCost, Release, plan_release, release_warnings
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .._model.strategy import PromotedBy, Strategy
-from .._state.access import access_check
+from .._state.access import access_check, is_outside_network, outside_network_check
 from .._state.commands import (
     NEW_MASTER_COMMANDS,
     OLD_MASTER_COMMANDS,
@@ -380,6 +380,9 @@ def _coordinated(move: Move, blockers: list[Check]) -> Plan:
         )
     plan = _by_sentinel(move, Strategy.COORDINATED, capable, blockers)
     notes = (*plan.notes, *_rejected_login_warnings(blockers))
+    if is_outside_network(move.snapshot):
+        remedy = outside_network_check(move.snapshot).remedy
+        notes += (f"from here, the run cannot prove that no write is lost, and a failback may be refused. {remedy}",)
     cause = "with strategy coordinated, Sentinel leads the handover, and takes each step on its own timers"
     return replace(plan, write_pause_ms=COORDINATED_WRITE_PAUSE_MS, pause_cause=cause, notes=notes)
 

@@ -290,6 +290,22 @@ def test_master_with_unannounced_unresolvable_hostname_gets_warning_and_address_
         assert any(note.startswith("warning: Sentinel knows the master as") for note in notes), notes
 
 
+def test_dry_run_that_leaves_the_switchover_to_sentinel_names_address_map_and_the_name_to_announce(
+    tmp_path: Path,
+) -> None:
+    with monitored_by_name(tmp_path, "valkey-9.1") as deployment:
+        a, b, _c = deployment.nodes()
+        planned = succeed(deployment, "failover", check_mode=True)
+        assert planned["strategy"] == "coordinated"
+        (to_announce,) = (note for note in planned["notes"] if "replica-announce-ip" in note)
+        (to_map,) = (note for note in planned["notes"] if "address_map=" in note)
+        follow_remedy(to_announce, a)
+        address_map = to_map.rpartition("address_map=")[2].replace("HOST:PORT", a.address)
+        assert findings(deployment, address_map=address_map) == {}
+        switch(deployment, b, address_map=address_map)
+        switch(deployment, a, address_map=address_map)
+
+
 @pytest.mark.parametrize("names_the_address", [True, False])
 @pytest.mark.parametrize("server", SERVERS)
 def test_remedy_for_old_master_listed_by_both_hostname_and_ip_enables_failback(

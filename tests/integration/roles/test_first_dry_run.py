@@ -9,7 +9,8 @@ import re
 from dataclasses import replace
 
 from lab.runners.playbooks import Workspace
-from lab.sites.custom_deployment import CustomDeployment, DeploymentSettings
+from lab.runners.remedies import follow_remedy
+from lab.sites.custom_deployment import CustomDeployment, DeploymentSettings, printed_failback_command
 
 MONITORED_BY_NAME = DeploymentSettings(
     "",
@@ -20,6 +21,25 @@ MONITORED_BY_NAME = DeploymentSettings(
     follows="{master_name}",
     monitors="{master_name}",
 )
+
+
+def test_dry_run_lists_all_that_a_master_with_an_unresolvable_name_needs(workspace: Workspace) -> None:
+    with CustomDeployment(MONITORED_BY_NAME) as deployment:
+        first = deployment.master()
+        command = f"ansible-playbook redis_ha.sentinel.failover -e sentinels={deployment.sentinel_addresses[0]}"
+        command += " -e master_name=mymaster"
+        said = " ".join(deployment.type(workspace, f"{command} --check").split())
+        assert "does not prevent" not in said
+        assert "its post-check and the failback may fail" in said
+        assert "(delegate_to)" not in said
+
+        follow_remedy(re.findall(r"CONFIG SET replica-announce-ip .*? CONFIG REWRITE", said)[0], first)
+        address_map = re.findall(r"address_map=\S+", said)[0].replace("HOST:PORT", first.address)
+        output = deployment.type(workspace, f"{command} -e {address_map}")
+        assert deployment.master() is not first
+        assert "Sentinel knows the master as" not in output
+        deployment.type(workspace, printed_failback_command(output))
+        assert deployment.master() is first
 
 
 def test_drill_passes_after_one_refusal_if_the_inventory_has_longer_names_than_sentinel(workspace: Workspace) -> None:

@@ -10,7 +10,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.context 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.profile import Profile
 from unit.builders import R, S, master_entry, master_node, replica_entry, replica_node
-from unit.situations import Case, before, views
+from unit.situations import Case, before, unreachable, views
 
 NAMED = Address("db1", 6379)
 
@@ -22,6 +22,13 @@ def announcing(host: str) -> CheckContext:
     return before(views(master=master_entry(address=NAMED), current=NAMED, replicas=rows), [master, *replicas])
 
 
+def unresolved(*replicas: Address, flags: tuple[str, ...] = ()) -> CheckContext:
+    rows = tuple(replica_entry(it, master=NAMED) for it in replicas)
+    entry = master_entry(address=NAMED, flags=frozenset({"master", *flags}))
+    nodes = [unreachable(NAMED), *(replica_node(it, link={"master": NAMED}) for it in replicas)]
+    return before(views(master=entry, current=NAMED, replicas=rows), nodes)
+
+
 def warning(what: str) -> tuple[str]:
     return (
         f"Sentinel knows the master as db1:6379, but the master {what}. After a switchover Sentinel would list it"
@@ -30,11 +37,25 @@ def warning(what: str) -> tuple[str]:
 
 
 CHECK = "announced_name"
+NOT_READ = ("not known: the master's settings could not be read",)
 CASES = [
     Case("monitored by address", CHECK, before(), "ok", ("Sentinel does not report the master by host name",)),
     Case("the same name", CHECK, announcing("db1"), "ok", ("the master announces itself as db1",)),
     Case("no name", CHECK, announcing(""), "warning", warning("has no replica-announce-ip")),
     Case("an address", CHECK, announcing("10.0.0.1"), "warning", warning("announces itself as 10.0.0.1")),
+    Case(
+        "not resolved here, and the replicas announce no names",
+        CHECK,
+        unresolved(R, S),
+        "warning",
+        (
+            "Sentinel knows the master as db1:6379, but a replica by its IP address, and the master's"
+            " replica-announce-ip cannot be read. Unless it is that name, after a switchover Sentinel would list it"
+            " twice, which blocks the failback and can stall a later automatic failover",
+        ),
+    ),
+    Case("not resolved here, and the replicas announce names", CHECK, unresolved(Address("db2", 6379)), "ok", NOT_READ),
+    Case("dead", CHECK, unresolved(R, S, flags=("s_down",)), "ok", NOT_READ),
 ]
 
 
