@@ -15,3 +15,7 @@ bugfixes:
   - >-
     If the controller cannot resolve the master's name, a dry run on Valkey 9 no longer says that this "does not
     prevent a switchover". It names ``address_map``, and ``replica-announce-ip`` if the master seems to lack it.
+  - >-
+    A Sentinel that monitors a wrong address, such as 127.0.0.1, is now reported as misconfigured, with the line to
+    correct. If it was the only one in ``sentinels``, the run used to say "No node takes writes", and to advise
+    ``recover``.

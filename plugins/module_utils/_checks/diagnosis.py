@@ -24,14 +24,14 @@ from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import holds_data, own_nodes
 from .._model.request import Request
 from .._model.snapshot import Snapshot
-from .._model.wording import counted, joined, joined_by_fault
+from .._model.wording import counted, joined, joined_by_fault, with_verb
 from .._state.access import access_check, is_outside_network, node_check, outside_network_check
 from .._state.deployment_state import DeploymentState, Situation, deployment_state
 from .._state.eligibility import assess_replicas
 from .._state.lost_master import why_replicas_may_be_older
 from .._state.next_commands import failover_command, recover_command
 from .._state.node_remedies import FIX_THE_DISK, has_own_writes, hold_before_demotion, hold_remedy, node_remedy
-from .._state.node_state import NodeState, is_loading, key_count, node_state, why_cannot_save
+from .._state.node_state import NodeState, has_never_reached_master, is_loading, key_count, node_state, why_cannot_save
 from .._state.outage import Outage, Step, assess_outage
 from .._state.outage_advice import outage_remedy
 from .._state.restarted_master import replicas_to_be_overwritten
@@ -145,6 +145,16 @@ def _if_never_answered(snapshot: Snapshot, found: Diagnosis | None) -> Diagnosis
     have forgotten that when they lost their configuration files.
     """
     never = never_answered(snapshot)
+    if len(snapshot.sentinels) == 1 and deployment_state(snapshot).situation == Situation.MASTER_DEAD:
+        # Sentinels meet through the master, so one with a wrong address cannot lead us to the others.
+        return Diagnosis(
+            f"Sentinel {snapshot.sentinels[0].address} seems to be misconfigured: it monitors {snapshot.master_address},"
+            " has had no answer from there, and knows no replica and no other Sentinel",
+            f"Stop it, correct the address in its line sentinel monitor {snapshot.master_name}, and start it. To learn"
+            f" the address, add another Sentinel to the option sentinels. {never.remedy} If the address is right, see"
+            " docs/runbooks/master-down.md.",
+            _WITHOUT_ONE_MASTER | _WITHOUT_LOGIN,
+        )
     reach_it = "Fix the network between the Sentinels and the master, or the address in sentinel monitor."
     otherwise = (found.remedy if found else "") or reach_it
     return Diagnosis(
@@ -329,9 +339,17 @@ def _if_loading(snapshot: Snapshot) -> str:
 
 
 def _if_sentinels_are_wrong(snapshot: Snapshot, state: DeploymentState) -> str:
-    if any(snapshot.same(it, state.masters[0]) for it in state.reported):
-        # Why some Sentinels differ from the others is the finding of ``sentinels_agree``.
-        return ""
+    right = [it for it in snapshot.monitoring_sentinels if snapshot.same(it.current, state.masters[0])]
+    if right and (entry := right[0].master):
+        wrong = [it for it in snapshot.monitoring_sentinels if it not in right]
+        if not all(map(has_never_reached_master, wrong)):
+            # Why some Sentinels differ from the others is the finding of ``sentinels_agree``.
+            return ""
+        return (
+            f"{with_verb([it.address for it in wrong], 'is', 'are', 'Sentinel')} misconfigured: the monitored address"
+            f" has never answered. Stop {'each' if wrong[1:] else 'it'}, correct the line in its file to `sentinel"
+            f" monitor {entry.name} {entry.address.host} {entry.address.port} {entry.quorum}`, and start it."
+        )
     named = node_state(snapshot, state.reported[0])
     dead = (
         f"Do not start {named.address} yet: it may start as a second master. "

@@ -17,7 +17,7 @@ from .._model.finding import CRITICAL, WARNING, Check, finding, ok, refusal
 from .._model.replies import MasterEntry
 from .._model.snapshot import Snapshot
 from .._model.wording import with_verb
-from .._state.node_state import CALLED_DOWN, DEAD_AFTER_MS, why_cannot_save
+from .._state.node_state import CALLED_DOWN, has_never_reached_master, why_cannot_save
 from .context import AFTER, CheckContext
 from .spec import CheckSpec, Required
 
@@ -104,17 +104,9 @@ def login_remedy(snapshot: Snapshot) -> str:
 
 
 def has_never_answered(snapshot: Snapshot) -> bool:
-    """Return whether the master may never have existed, like the example in a packaged sentinel.conf.
-
-    That is the case if no Sentinel has had a reply from it, knows a replica of it, or has seen a failover.
-    """
+    """Return whether the master may never have existed, like the example in a packaged sentinel.conf."""
     views = snapshot.monitoring_sentinels
-    return bool(views) and all(
-        view.master is not None
-        and not (view.replicas or view.master.config_epoch or view.master.has_answered)
-        and view.master.last_ping_sent_ms >= DEAD_AFTER_MS
-        for view in views
-    )
+    return bool(views) and all(map(has_never_reached_master, views))
 
 
 def never_answered(snapshot: Snapshot) -> Check:

@@ -17,7 +17,7 @@ from .._model.snapshot import NodeView, Snapshot, once_per_snapshot
 from .._model.text_enum import TextEnum
 from .._model.wording import joined
 from .markers import FENCE_MIN_REPLICAS
-from .node_state import is_loading, is_stopped, node_state, why_cannot_save
+from .node_state import has_never_reached_master, is_loading, is_stopped, node_state, why_cannot_save
 from .stuck_leader import stuck_leader_in
 
 
@@ -137,7 +137,9 @@ def _without_master(snapshot: Snapshot, named: Address) -> tuple[Situation, str]
     node, state = snapshot.node(named), node_state(snapshot, named)
     if state.condition == Condition.DEAD:
         # Unless its port is closed, the master may still take writes from the clients that can reach it.
-        if node is not None and is_stopped(snapshot, node):
+        # If no Sentinel has ever reached it, the real master may be at another address.
+        is_in_doubt = all(map(has_never_reached_master, snapshot.monitoring_sentinels))
+        if node is not None and is_stopped(snapshot, node) and not is_in_doubt:
             return Situation.MASTER_DEAD, f"No node takes writes: the master {named} {state.cause}"
         return Situation.MASTER_DEAD, f"No server was seen to reach the master {named}: it {state.cause}"
     if node is not None and node.is_master:

@@ -220,6 +220,14 @@ def sentinel_behind_firewall(snapshot: Snapshot, node: NodeView) -> SentinelView
     return next((view for view in refusing if is_heard_since(snapshot, view.address, silent_ms)), None)
 
 
+def has_never_reached_master(view: SentinelView) -> bool:
+    """Return whether a Sentinel has had no reply from its master, knows no replica of it, and has seen no failover."""
+    entry = view.master
+    if entry is None or view.replicas or entry.config_epoch or entry.has_answered:
+        return False
+    return entry.last_ping_sent_ms >= DEAD_AFTER_MS
+
+
 def is_stopped(snapshot: Snapshot, node: NodeView) -> bool:
     """Return whether a node's port is closed. Any other connection error, such as a timeout, shows nothing."""
     return node.error_kind == ErrorKind.REFUSED and sentinel_behind_firewall(snapshot, node) is None

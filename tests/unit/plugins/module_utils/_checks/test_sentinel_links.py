@@ -10,13 +10,14 @@ from functools import partial
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.diagnosis import state_result
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import parse_master_entry
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.queries.sentinels import DEAD_SERVER_WAIT_S
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.servers import everything, missing
 from unit.builders import OM, R, S, master_entry, master_node, replica_entry, snapshot
 from unit.faults import Fault
 from unit.runs import run
-from unit.situations import Case, after, before, case_after, nodes, unreachable, views, views_after, with_view
+from unit.situations import GONE, Case, after, before, case_after, nodes, unreachable, views, views_after, with_view
 from unit.world import World
 
 REFUSED = master_entry(is_ping_refused=True)
@@ -177,3 +178,28 @@ def test_timed_out_switchover_does_not_start_second_wait(awaited: str) -> None:
     began_s = world.now_s
     assert (run(world, target=R, promotion="program")["outcome"], fault.struck) == ("incomplete", 1)
     assert world.now_s - began_s == pytest.approx(DEAD_SERVER_WAIT_S, abs=0.2)
+
+
+NEVER_REACHED = {"master": replace(UNANSWERED, config_epoch=0), "replicas": (), "peers": ()}
+
+
+@pytest.mark.parametrize("count", [1, 3])
+def test_master_that_never_answered_is_no_proof_that_writes_fail(count: int) -> None:
+    closed = replace(unreachable(OM), error_kind=ErrorKind.REFUSED)
+    state = state_result(snapshot(views(**NEVER_REACHED)[:count], [closed]))
+    assert "No node takes writes" not in state["detail"]
+    assert ("seems to be misconfigured" in state["detail"]) == (count == 1)
+
+
+def test_only_sentinel_is_not_called_misconfigured_if_its_master_answers_this_host() -> None:
+    assert "misconfigured" not in state_result(snapshot(views(**NEVER_REACHED)[:1]))["detail"]
+
+
+@pytest.mark.parametrize(("epoch", "is_misconfigured"), [(0, True), (1, False)])
+def test_sentinel_with_another_master_gets_the_right_line_unless_it_has_seen_a_failover(
+    epoch: int, is_misconfigured: bool
+) -> None:
+    entry = replace(UNANSWERED, address=GONE, config_epoch=epoch)
+    seen = with_view(0, master=entry, current=GONE, replicas=(), peers=())
+    remedy = state_result(snapshot(seen, nodes(unreachable(GONE))))["remedy"]
+    assert ("`sentinel monitor mymaster 10.0.0.1 6379 2`" in remedy) == is_misconfigured
