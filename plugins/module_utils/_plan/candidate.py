@@ -17,9 +17,10 @@ from functools import cached_property
 from .._checks.difference import Weight, as_check, described, shown
 from .._checks.min_replicas import too_few_after
 from .._checks.permissions import check_failover_permitted
-from .._checks.replicas import hidden_check
+from .._checks.replicas import hidden_check, how_to_resolve
 from .._checks.takeover.comparison import Comparison, compare
 from .._model.address import Address
+from .._model.command_line import Remedy
 from .._model.finding import WARNING, Check, critical, refusal, refuse
 from .._model.identity import known_replicas, own_nodes
 from .._model.notes import DIFFERS, warning
@@ -372,13 +373,15 @@ def _named(snapshot: Snapshot, request: Request, target: Address, eligibility: l
     """Look up the replica named by the ``target`` option. Raise ``RefusedError`` if it is unknown or not eligible."""
     named = next((it for it in eligibility if snapshot.same(it.address, target)), None)
     if named is None:
+        # The target may be the IP address of a replica that only the master lists, by a name.
+        by_name = how_to_resolve(snapshot, [it.address for it in eligibility])
         raise refuse(
             [
                 refusal(
                     "target_unknown",
                     f"{target} is not a known replica of {snapshot.master_name}; its replicas are"
                     f" {', '.join(sorted(str(it.address) for it in eligibility))}",
-                    "Name a replica as Sentinel shows it (topology_info lists them).",
+                    Remedy("Name a replica as Sentinel shows it (topology_info lists them).", by_name),
                 )
             ]
         )

@@ -223,7 +223,7 @@ def test_remedy_for_replica_that_announces_a_name_turns_on_resolve_hostnames(
         )
 
         command = "SENTINEL CONFIG SET resolve-hostnames yes"
-        refused = run(deployment, "failover", target=f"{names[-1]}:{replicas[-1].port}", check_mode=True)
+        refused = run(deployment, "failover", target=replicas[-1].address, check_mode=True)
         remedies = [it["remedy"] for it in findings(deployment).values() if names[-1] in it["detail"]]
         assert remedies
         for remedy in (refused["remedy"], *remedies):
