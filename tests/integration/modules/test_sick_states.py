@@ -410,7 +410,7 @@ TABLE = [
     row(master_is_loading_and_plain_is_used, "valkey-9.1"),
     row(for_recover("master_loads_an_older_snapshot", "master_loading", LOADING)),
     row(for_recover("sentinels_were_reset", "sentinels_wrong", r"\S+ is a master, but the Sentinels report")),
-    row(for_recover("all_follow_a_dead_address", "master_dead", DEAD)),
+    row(for_recover("all_follow_a_dead_address", "master_dead", UNREACHED)),
     row(for_recover("master_and_two_sentinels_are_dead", "master_dead", DEAD)),
     row(for_recover("power_cut_with_snapshots", "two_masters", "3 nodes are masters")),
     row(for_recover("power_cut_with_snapshots", "two_masters", "3 nodes are masters"), "redis-6.2"),
