@@ -30,6 +30,7 @@ options:
     description:
       - Fail if there is no progress for this many seconds, for example because a server is down. From 1 to 86400.
       - A replica shows no progress while it empties a large data set before loading the new one.
+      - Full resyncs that keep starting over are no progress. One that is still advancing is not cut short.
     type: float
     default: 300.0
   poll_interval:

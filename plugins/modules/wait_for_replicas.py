@@ -190,6 +190,7 @@ remedy_commands:
   sample: ["ansible localhost -m redis_ha.sentinel.recover -a 'sentinels=192.0.2.11:26379 master_name=mymaster'"]
 """
 
+from dataclasses import replace
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -198,6 +199,7 @@ from ..module_utils._ansible.answers import OF_REPLICAS
 from ..module_utils._ansible.argspec import WAIT
 from ..module_utils._ansible.module import run_module
 from ..module_utils._ansible.read_options import addresses, master_name
+from ..module_utils._client.logins import with_login_errors
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshots import take_snapshot
 from ..module_utils._wait.replicas import replication_progress, unknown_master_result
@@ -208,6 +210,7 @@ def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     excused = addresses("excused", module.params["excused"])
     snapshot = take_snapshot(pool, master_name(module.params), also=excused)
     progress = replication_progress(snapshot, module.params["max_lag_bytes"], excused)
+    progress = replace(progress, attempts=with_login_errors(pool, progress.master, progress.attempts))
     result = {"changed": False, **progress.as_result(), "waited_ms": 0.0, "progress": [], "error": None, "remedy": None}
     return result if snapshot.monitoring_sentinels else {**result, **unknown_master_result(result)}
 

@@ -151,11 +151,14 @@ from ..module_utils._ansible.answers import OF_SERVERS
 from ..module_utils._ansible.argspec import SERVERS
 from ..module_utils._ansible.module import run_module
 from ..module_utils._ansible.read_options import addresses, invalid
+from ..module_utils._client.logins import with_login_errors
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.second_master import demote
 from ..module_utils._client.snapshots import take_snapshots, watched_masters
 from ..module_utils._model.errors import LinkError, RefusedError
 from ..module_utils._model.snapshot import Snapshot
+from ..module_utils._wait.deadline import ATTEMPTS
+from ..module_utils._wait.replicas import attempts
 from ..module_utils._wait.second_masters import CHANGES_OF_ROLE, second_masters
 from ..module_utils._wait.servers import (
     WAIT_REMEDY,
@@ -211,11 +214,11 @@ def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
             raise
         return seen({}, [no_sentinel(silent)])
     snapshots = take_snapshots(pool, names, settings=False)
-    rows = [
-        row
-        for name, snapshot in snapshots.items()
-        for row in missing(snapshot, expected.get(name) or everything(snapshot), module.params["max_lag_bytes"])
-    ]
+    rows, samples = [], {}
+    for name, snapshot in snapshots.items():
+        awaited = expected.get(name) or everything(snapshot)
+        rows += missing(snapshot, awaited, module.params["max_lag_bytes"])
+        samples.update(with_login_errors(pool, snapshot.master_address, attempts(snapshot, awaited.nodes)))
     strays = [
         (name, node, master)
         for name, servers in expected.items()
@@ -227,7 +230,7 @@ def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
         if demote(pool.node(node), master, CHANGES_OF_ROLE, module.params["rewrite_config"])
     ]
     found = {"changed": bool(demoted), "second_masters": [str(node) for _name, node, _master in strays]}
-    return {**seen(snapshots, [*demoted, *rows]), **found}
+    return {**seen(snapshots, [*demoted, *rows]), **found, **({ATTEMPTS: samples} if samples else {})}
 
 
 def seen(snapshots: Mapping[str, Snapshot], rows: list[Missing]) -> dict[str, Any]:

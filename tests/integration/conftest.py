@@ -25,6 +25,7 @@ FOR_ANY_PROCESS = tuple(
         "lab/test_demo.py::test_demo_interrupted_during_ansible_run_leaves_no_files_or_processes",
         "lab/test_deployment.py",
         "modules/test_causes.py",
+        "modules/test_hopeless_waits.py",
         "modules/test_failover.py",
         "modules/test_recover.py",
         "modules/test_recover_healing.py",

@@ -8,11 +8,12 @@ Nothing here changes a role, a setting or a key. This module is private to the c
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
 from typing import Any
 
-from .._model.address import Address
+from .._model.address import Address, parse_address
 from .._model.errors import AuthError, LinkError, ReplyError
 from .._model.hold import is_held
 from .._model.identity import own_nodes
@@ -21,6 +22,8 @@ from .._state.commands import DeniedCommands, is_reachable
 from .options import Access
 from .pool import ConnectionPool
 
+UNLINKED_VARIABLE = "REDIS_HA_UNLINKED"
+"""The environment variable in which a wait names to its next poll the replicas that have long had no link."""
 REPLICATION_COMMANDS: dict[str, tuple[object, ...]] = {
     "PSYNC": ("PSYNC", "?", "-1"),
     "REPLCONF": ("REPLCONF", "ack", "0"),
@@ -81,6 +84,13 @@ def try_logins(
             {(follower, leader): answers[leader] for follower in followers for leader in wanted if follower != leader}
         )
     return logins
+
+
+def with_login_errors(pool: ConnectionPool, master: Address | None, samples: Mapping[str, Any]) -> dict[str, Any]:
+    """Add to a poll's samples the login error of each replica in ``UNLINKED_VARIABLE`` that still has no link."""
+    unlinked = [parse_address(it) for it in os.environ.get(UNLINKED_VARIABLE, "").split() if samples.get(it) == ""]
+    errors = try_logins(pool, unlinked, [master] if master else [])
+    return {**samples, **{str(node): error for (node, _master), error in errors.items() if error}}
 
 
 def _replica_access(pool: ConnectionPool, settings: list[Any]) -> Access:

@@ -184,7 +184,7 @@ def _wait_until_in_sync(job: Job, request: AttachRequest) -> None:
         if verdict == Verdict.SETTLED:
             return
         if verdict != Verdict.WAIT:
-            ended = gave_up(verdict, result, waited_s)
+            ended = watch.with_advice(gave_up(verdict, result, waited_s))
             left = "; ".join(row["detail"] for row in result["unsettled"])
             raise failure(ended["error"], f"gave up after {waited_s:.0f} s: {left}", remedy=ended["remedy"])
 

@@ -8,8 +8,8 @@ Pure: no sockets, no clock. This module is private to the collection redis_ha.se
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
-from dataclasses import dataclass
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass, field
 from typing import Any
 
 from .._checks.diagnosis import diagnose
@@ -23,8 +23,8 @@ from .._model.snapshot import SentinelView, Snapshot
 from .._state.access import STALLED_SENTINEL
 from .._state.deployment_state import Situation, deployment_state
 from .._state.node_remedies import node_remedy
-from .._state.node_state import SILENT, NodeState, node_state
-from .deadline import Deadline, Verdict, wait_failure_result
+from .._state.node_state import SILENT, WITHOUT_LINK, NodeState, node_state
+from .deadline import ATTEMPTS, Deadline, Verdict, wait_failure_result
 
 IN_SYNC = "in_sync"
 UNREACHABLE = "unreachable"
@@ -87,6 +87,7 @@ class Progress:
     followers: tuple[Follower, ...]
     sentinels: tuple[dict[str, Any], ...]
     unsettled: tuple[Check, ...] = ()
+    attempts: Mapping[str, Any] = field(default_factory=dict)
 
     @property
     def settled(self) -> bool:
@@ -100,6 +101,7 @@ class Progress:
             "replicas": [follower.as_result() for follower in self.followers],
             "sentinels": list(self.sentinels),
             "unsettled": [check.as_result() for check in self.unsettled],
+            **({ATTEMPTS: self.attempts} if self.attempts else {}),
             "mark": "|".join(
                 [
                     str(self.master),
@@ -139,7 +141,30 @@ def replication_progress(snapshot: Snapshot, max_lag_bytes: int, excused: Collec
         for it in followers
         if not it.node.in_sync and not it.excused
     ]
-    return Progress(address, tuple(followers), sentinels, tuple(unsettled))
+    awaited = [it.node.address for it in followers if not it.excused]
+    return Progress(address, tuple(followers), sentinels, tuple(unsettled), attempts(snapshot, awaited))
+
+
+def attempts(snapshot: Snapshot, awaited: Iterable[Address]) -> dict[str, Any]:
+    """Return a sample of each awaited replica without a link, which a wait compares with its earlier ones.
+
+    In a full resync it is: the master's full resyncs so far, those running, whether the replica loads, and its bytes.
+    If the master does not serve the replica, it is the error of a test login, so far ``""``. Otherwise it is ``[]``.
+    """
+    master = snapshot.node(snapshot.master_address)
+    if master is None or master.replication is None:
+        return {}
+    served = {snapshot.identity(it.address) for it in master.replication.attached if it.state != "online"}
+    found: dict[str, Any] = {}
+    for address in awaited:
+        node, state = snapshot.node(address), node_state(snapshot, address)
+        is_resyncing = node is not None and node.replication is not None and node.replication.sync_in_progress
+        if is_resyncing and (state.received_bytes or state.condition == Condition.WAITING_FOR_SNAPSHOT):
+            position = (int(state.condition == Condition.LOADING), state.received_bytes or 0)
+            found[str(address)] = [master.sync_counters[0], len(served), *position]
+        elif state.condition in WITHOUT_LINK:
+            found[str(address)] = [] if snapshot.identity(address) in served else ""
+    return found
 
 
 def unsettled_master(snapshot: Snapshot, excused: Collection[Address] = ()) -> list[Check]:
@@ -185,26 +210,9 @@ def _sentinel_row(snapshot: Snapshot, view: SentinelView) -> dict[str, Any]:
 
 
 class ReplicasWait(Deadline):
-    """Decides after each poll whether to keep waiting for the replicas, and which progress lines to show.
+    """The wait of ``wait_for_replicas``. It shows a line for each replica."""
 
-    Args:
-        timeout_s: The longest time to wait in total.
-        stall_timeout_s: The longest time to wait without any progress.
-        report_interval_s: How often a line is shown for a replica that stays in the same state.
-    """
-
-    def __init__(self, timeout_s: float, stall_timeout_s: float, report_interval_s: float = 2.0) -> None:
-        super().__init__(timeout_s, stall_timeout_s)
-        self._report_interval_s = report_interval_s
-        self._shown: dict[str, tuple[str, float]] = {}
-
-    def assess(self, now_s: float, result: Mapping[str, Any]) -> tuple[Verdict, list[str]]:
-        """Evaluate one poll result of ``wait_for_replicas``, and decide whether to keep waiting.
-
-        Returns:
-            ``settled``, ``wait``, ``stalled`` or ``timed_out``; and the lines to show.
-        """
-        return self.verdict(now_s, result), self._lines(now_s, result)
+    report_interval_s = 2.0
 
     def _lines(self, now_s: float, result: Mapping[str, Any]) -> list[str]:
         rows = [
@@ -218,12 +226,9 @@ class ReplicasWait(Deadline):
             rows.append(("", "unsettled", f"{denied['detail']}. {denied['remedy']}"))
         lines = []
         for who, state, detail in rows:
-            key = who or detail
-            shown_state, shown_s = self._shown.get(key, ("", now_s))
-            silent_s = 0.0 if state == IN_SYNC or DENIES_ACCESS in detail else now_s - shown_s
-            if state != shown_state or silent_s >= self._report_interval_s:
-                self._shown[key] = (state, now_s)
-                lines.append(f"{self.waited_s(now_s):7.1f} s  {who:<22} {state:<20} {detail}")
+            interval_s = float("inf") if state == IN_SYNC or DENIES_ACCESS in detail else self.report_interval_s
+            if self._is_due(who or detail, state, now_s, interval_s):
+                lines.append(f"{who:<22} {state:<20} {detail}")
         return lines
 
 

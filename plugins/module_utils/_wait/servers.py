@@ -224,34 +224,13 @@ def progress_token(snapshots: Mapping[str, Snapshot], rows: Iterable[Missing]) -
 
 
 class ServersWait(Deadline):
-    """Decides after each poll whether to keep waiting for the servers, and which progress line to show.
+    """The wait of ``wait_for_servers``. It shows one line for all servers."""
 
-    Args:
-        timeout_s: The longest time to wait in total.
-        stall_timeout_s: The longest time to wait without any progress.
-        report_interval_s: How often a line is shown while nothing changes.
-    """
-
-    def __init__(self, timeout_s: float, stall_timeout_s: float, report_interval_s: float = 10.0) -> None:
-        super().__init__(timeout_s, stall_timeout_s)
-        self._report_interval_s = report_interval_s
-        self._shown: tuple[str, float] = ("", 0.0)
-
-    def assess(self, now_s: float, result: Mapping[str, Any]) -> tuple[Verdict, list[str]]:
-        """Evaluate one poll result of ``wait_for_servers``, and decide whether to keep waiting.
-
-        Returns:
-            ``settled``, ``wait``, ``stalled`` or ``timed_out``; and the line to show, if there is one.
-        """
-        return self.verdict(now_s, result), self._lines(now_s, result)
+    report_interval_s = 10.0
 
     def _lines(self, now_s: float, result: Mapping[str, Any]) -> list[str]:
-        text = short(result["missing"]) if result["missing"] else "everything is back"
-        shown, shown_s = self._shown
-        if text == shown and now_s - shown_s < self._report_interval_s:
-            return []
-        self._shown = (text, now_s)
-        return [f"{self.waited_s(now_s):7.1f} s  {'waiting: ' if result['missing'] else ''}{text}"]
+        text = f"waiting: {short(result['missing'])}" if result["missing"] else "everything is back"
+        return [text] if self._is_due("", text, now_s, self.report_interval_s) else []
 
 
 def short(rows: Iterable[Mapping[str, Any]]) -> str:

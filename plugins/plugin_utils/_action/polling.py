@@ -10,29 +10,17 @@ from __future__ import annotations
 
 import time
 from collections.abc import Mapping
-from typing import Any, Callable, Protocol
+from typing import Any, Callable
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ...module_utils._ansible.answers import without_steps
 from ...module_utils._client.clock import Clock
+from ...module_utils._client.logins import UNLINKED_VARIABLE
 from ...module_utils._client.polling import polling_loop
-from ...module_utils._wait.deadline import Verdict
+from ...module_utils._wait.deadline import ATTEMPTS, Deadline, Verdict
 from .installed import ModuleAction
 from .terminal import Terminal
-
-
-class Wait(Protocol):
-    """Decides after each poll (one run of the module) whether to keep waiting."""
-
-    def assess(self, now_s: float, result: Mapping[str, Any]) -> tuple[str, list[str]]:
-        """Evaluate one poll's result. Return a ``Verdict`` on whether to keep waiting, and the lines to print.
-
-        ``result`` comes from one run of the module, and ``now_s`` is the current time in seconds.
-        """
-
-    def waited_s(self, now_s: float) -> float:
-        """Return the seconds elapsed since the first poll."""
 
 
 class PollingAction(ModuleAction):
@@ -49,7 +37,7 @@ class PollingAction(ModuleAction):
 
     module_name: str
     options: Mapping[str, Mapping[str, Any]]
-    wait: Callable[[float, float], Wait]
+    wait: Callable[[float, float], Deadline]
     gave_up: Callable[[str, Mapping[str, Any], float], dict[str, Any]]
     gathered: tuple[str, ...] = ()
 
@@ -58,9 +46,10 @@ class PollingAction(ModuleAction):
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
         terminal = Terminal(self._display, self._task, self._templar, task_vars or {})
-        wait: Wait | None = None
+        wait: Deadline | None = None
         shown: list[str] = []
         kept: dict[str, Any] = {}
+        environment = self._task.environment or []
         for _waited_s in polling_loop(Clock(), lambda _s: self._seconds("poll_interval")):
             seen = self.run_module(self.module_name, task_vars)
             # A later poll does not undo what an earlier one has changed or seen.
@@ -76,12 +65,14 @@ class PollingAction(ModuleAction):
             for line in lines:
                 shown.append(line)
                 terminal.show(line)
+            self._task.environment = [*environment, {UNLINKED_VARIABLE: " ".join(wait.unlinked)}]
             waited_s = wait.waited_s(now_s)
             if verdict != Verdict.WAIT:
+                failure = {} if verdict == Verdict.SETTLED else wait.with_advice(self.gave_up(verdict, seen, waited_s))
                 break
         ended = {"waited_ms": round(1000 * waited_s, 1), "progress": shown}
-        failure = {} if verdict == Verdict.SETTLED else self.gave_up(verdict, seen, waited_s)
         whole = {**result, **seen, **ended, **failure}
+        whole.pop(ATTEMPTS, None)
         return without_steps(whole) if boolean(self._task.args.get("brief", False), strict=False) else whole
 
     def is_end(self, seen: Mapping[str, Any], first: bool) -> bool:
