@@ -2,9 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Apply templates to the files of Debian's packages
-  import_playbook: templates.yml
-
 - name: Begin to write to every master
   hosts: masters
   tasks:

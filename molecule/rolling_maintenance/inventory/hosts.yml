@@ -18,9 +18,3 @@ masters:
     jobs: {node_port: 6382, begins_on: rolling-1}
     shop: {node_port: 6383, begins_on: rolling-2}
     user: {node_port: 6384, begins_on: rolling-3}
-# templates.yml gives them their servers.
-clients:
-  children:
-    packaged:
-      hosts:
-        packaged-[1:3]:

@@ -10,6 +10,7 @@ import os
 import re
 import subprocess
 import sys
+import time
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -73,14 +74,16 @@ def test_host_has_read_only_kernel_settings_and_no_disk_of_this_machine(host):
     assert host.run("find /dev -type b") == ""
 
 
-def test_reboot_changes_the_boot_id_and_keeps_only_the_disk(host):
+def test_reboot_changes_boot_id_and_uptime_and_keeps_only_the_disk(host):
     host.write("/etc/kept", "text\n", owner="redis", mode=0o600)
     host.write("/run/gone", "")
-    earlier = host.boot_id()
+    earlier, began_s = host.boot_id(), time.monotonic()
 
     host.reboot()
 
     assert host.boot_id() != earlier
+    # The uptime begins within its first second.
+    assert float(host.read("/proc/uptime").split()[0]) < time.monotonic() - began_s + 1
     assert host.read("/etc/kept") == "text\n"
     assert host.run("stat --format '%U %a' /etc/kept") == "redis 600"
     with pytest.raises(LabError, match="No such file"):

@@ -1,12 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The drill stops the right master, times each part of Sentinel's failover, and puts everything back, whatever happens."""
+"""The drill stops the right master, and puts everything back, whatever happens."""
 
 from __future__ import annotations
 
-import os
-import re
 import time
 from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime, timedelta
@@ -15,16 +13,13 @@ from typing import Any
 
 import pytest
 import redis
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.drill import PARTS as DRILL_PARTS
 
 from lab import Deployment, Process
 from lab.awx.jobs import survey_answers
 from lab.checkout import CHECKOUT
-from lab.runners.manual_pages import documented_command, replace_example_addresses
 from lab.runners.playbooks import PlaybookRun, Workspace
 
 PLAYBOOKS = CHECKOUT / "playbooks"
-PARTS = ("detected", "agreed", "elected", "promoted", "named", "followed")
 
 
 def inventory(workspace: Workspace) -> str:
@@ -47,52 +42,6 @@ def drill(
     }
     host = inventory(workspace).replace("ansible_connection=local", connection or "ansible_connection=local")
     return workspace.run("drill.yml", given, project=PLAYBOOKS, inventory=host + others)
-
-
-def drill_as_typed(workspace: Workspace, deployment: Deployment, master: Process, folder: Path) -> PlaybookRun:
-    """Run the command of docs/guides/drill.md. Here nobody has to become root, and a stand-in for `systemctl` sends the signals to the master's process."""
-    systemctl = folder / "systemctl"
-    systemctl.write_text(
-        f'#!/bin/sh\n[ "$1 $3" = "kill redis-server" ] && kill -s "${{2#--signal=SIG}}" {master.pid}\n'
-    )
-    systemctl.chmod(0o755)
-    path = {"PATH": os.pathsep.join([str(folder), workspace.environment()["PATH"]])}
-    command = replace_example_addresses(deployment, documented_command("ansible-playbook redis_ha.sentinel.drill"))
-    assert f"expected_master={master.address}" in command
-    variables = "[all:vars]\ndrill_become=false\npostcheck_poll_interval=0.5\n"
-    return workspace.run_typed(command, inventory=inventory(workspace) + variables, environment=path)
-
-
-@pytest.mark.ci
-def test_drill_times_each_sentinel_failover_phase_and_fails_back(
-    deployment: Deployment, workspace: Workspace, tmp_path: Path
-) -> None:
-    old = deployment.master()
-    run = drill_as_typed(workspace, deployment, old, tmp_path)
-    assert run.succeeded, run.stdout
-    assert deployment.master() is old
-    deployment.wait_ready()
-    found = run.artifacts["redis_ha_drill"]
-    assert (found["proven"], found["given_back"], found["error"]) == (True, True, None)
-    assert found["old_master"] == old.address != found["new_master"]
-    times_ms = [found["figures_ms"][part] for part in PARTS]
-    assert times_ms == sorted(times_ms), "the parts are in the order in which Sentinel takes them"
-    # Sentinel pings the master once a second, and calls it down when it has not answered for down-after-milliseconds.
-    assert times_ms[0] >= deployment.down_after_ms - 1000
-    assert found["write_gap_ms"] == found["figures_ms"]["named"]
-    assert found["planned"]["what"] == "the move back"
-    assert found["planned"]["write_gap_ms"] < found["write_gap_ms"]
-    said = run.result("Write the report and the history")["msg"]
-    assert said[0] == f"mymaster: Sentinel moved the master by itself from {old.address} to {found['new_master']}"
-    assert any("for comparison, the move back: write pause" in line for line in said)
-    page = Path(found["report_files"]["html"]).read_text()
-    assert f"Sentinel moved mymaster by itself from {old.address} (redis-1) to {found['new_master']} (redis-1)." in page
-    rows = re.findall(
-        r'<td>([^<]+)</td><td class="number" [^>]+>([^<]+)</td><td class="number" [^>]+>([^<]+)</td>', page
-    )
-    assert [label for label, *_figures in rows[:3]] == [text for _part, text in DRILL_PARTS[:3]]
-    assert [planned for _label, _automatic, planned in rows[:3]] == ["none is needed"] * 3
-    assert all(planned.endswith(" ms") for _label, _automatic, planned in rows[3:]), rows
 
 
 def test_the_write_pause_includes_the_wait_for_min_replicas_to_write(workspace: Workspace) -> None:

@@ -17,7 +17,7 @@ _SCRIPT = Path(__file__).with_name("host.sh")
 
 
 class Host:
-    """A Debian 12 host with systemd. `Network.boot` makes it. The lab's commands bypass SSH, so a test may break the login.
+    """A Debian host with systemd. `Network.boot` makes it. The lab's commands bypass SSH, so a test may break the login.
 
     Attributes:
         name: Its host name.
@@ -81,6 +81,11 @@ class Host:
         if mode is not None:
             steps.append(f"chmod {mode:o} {quoted}")
         self.run("; ".join(steps), stdin=text)
+
+    def upload(self, file: Path, path: str) -> None:
+        """Copy a file of this machine to the host. It need not be text."""
+        with file.open("rb") as source:
+            subprocess.run([*self._enter, "install", "-Dm644", "/dev/stdin", path], stdin=source, check=True)
 
     def boot_id(self) -> str:
         """Return the identifier of this boot."""

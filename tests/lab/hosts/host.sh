@@ -27,7 +27,9 @@ keep_running() {
   plug_in "$address" "$switch_pid"
   while true; do
     mkdir "$cgroup/system"
-    unshare --pid --fork --mount --uts --ipc "$0" boot "$cgroup" "$folder/root" "$name" || true
+    # In a time namespace, the host's uptime begins anew. Plays compare the time of the boot with that of a kernel.
+    unshare --pid --fork --mount --uts --ipc --time --boottime "-$(cut -d . -f 1 /proc/uptime)" \
+      "$0" boot "$cgroup" "$folder/root" "$name" || true
     # A command of `enter` has ended with PID 1, but its parent outside the host may need a moment.
     until find "$cgroup/system" -depth -type d -delete 2>/dev/null; do sleep 0.1; done
     [ -e "$folder/root/.reboot" ] || break
@@ -118,7 +120,7 @@ enter() {
   mkdir -p "$cgroup/system/lab"
   echo $$ >"$cgroup/system/lab/cgroup.procs"
   [ $# -gt 0 ] || set -- bash --login
-  exec nsenter --target "$systemd_pid" --mount --uts --ipc --net --pid --cgroup "${confined[@]}" \
+  exec nsenter --target "$systemd_pid" --mount --uts --ipc --net --pid --cgroup --time "${confined[@]}" \
     env -i PATH="$PATH" HOME=/root LC_ALL=C.UTF-8 TERM="${TERM:-dumb}" "$@"
 }
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 import hashlib
 import shutil
 import tempfile
+from dataclasses import dataclass
 from pathlib import Path
 
 from lab.errors import NotAvailableError
@@ -19,31 +20,44 @@ USER = "deploy"
 UPGRADE_SUFFIX = "+lab1"
 """How the versions of the packages end after the upgrade."""
 _RECIPE = Path(__file__).with_name("image.sh")
-_SUITE = "bookworm"
 _BUILD_TIMEOUT_S = 900
 
 
-def ensure_image() -> Path:
+@dataclass(frozen=True)
+class Image:
+    """A Debian suite, and the server whose packages are installed: `redis` or `valkey`."""
+
+    suite: str
+    flavor: str
+
+
+REDIS_ON_DEBIAN_12 = Image("bookworm", "redis")
+VALKEY_ON_DEBIAN_13 = Image("trixie", "valkey")
+
+
+def ensure_image(image: Image) -> Path:
     """Return the folder of the root file system, and build it if it is missing."""
-    folder = cache_folder() / f"host-image-{hashlib.sha256(_RECIPE.read_bytes()).hexdigest()[:12]}"
+    name = f"host-{image.suite}-{image.flavor}"
+    folder = cache_folder() / f"{name}-{hashlib.sha256(_RECIPE.read_bytes()).hexdigest()[:12]}"
     if not folder.is_dir():
-        with install_lock("host-image"):
+        with install_lock(name):
             # Another process may have built it while this one waited for the lock.
             if not folder.is_dir():
-                _build(folder)
+                _build(image, folder)
     return folder / "root"
 
 
-def _build(folder: Path) -> None:
+def _build(image: Image, folder: Path) -> None:
     if not shutil.which("mmdebstrap"):
         raise NotAvailableError("the image of the real hosts needs mmdebstrap: sudo apt-get install mmdebstrap")
     with tempfile.TemporaryDirectory(dir=folder.parent, prefix=".host-image-") as name:
         work = Path(name)
-        archives = download_packages(_SUITE, "redis-server redis-sentinel", work / "download")
-        upgrade = [archive for archive in archives if archive.name.startswith("redis-")]
+        archives = download_packages(image.suite, f"{image.flavor}-server {image.flavor}-sentinel", work / "download")
+        upgrade = [archive for archive in archives if archive.name.startswith(f"{image.flavor}-")]
         # The image has setuid programs, which other users of this machine must not reach.
         (work / "image").mkdir(0o700)
-        mirror = find_mirror_for_suite(_SUITE) or debian_mirrors()[0]
+        mirror = find_mirror_for_suite(image.suite) or debian_mirrors()[0]
+        words = (work / "image" / "root", mirror, image.suite, image.flavor, *upgrade)
         # In a mount namespace of its own, even a killed build leaves nothing mounted.
-        run("unshare", "--mount", _RECIPE, work / "image" / "root", mirror, *upgrade, timeout_s=_BUILD_TIMEOUT_S)
+        run("unshare", "--mount", _RECIPE, *words, timeout_s=_BUILD_TIMEOUT_S)
         (work / "image").rename(folder)

@@ -2,17 +2,19 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# image.sh ROOT MIRROR ARCHIVE...: makes the root file system that all hosts start from. The archives become their upgrade.
+# image.sh ROOT MIRROR SUITE FLAVOR ARCHIVE...: makes a root file system for hosts. The archives become their upgrade.
 set -euo pipefail
 umask 022
 
 root=$1
 mirror=$2
-shift 2
+suite=$3
+flavor=$4
+shift 4
 
 packages=(
   systemd systemd-sysv libpam-systemd dbus openssh-server sudo python3 python3-apt procps iproute2 cron supervisor
-  redis-server redis-sentinel
+  openssl python3-redis "$flavor-server" "$flavor-sentinel"
 )
 # These would act on the real machine's kernel, consoles or disks, or would take apt's lock in the middle of a test.
 masked=(
@@ -28,7 +30,7 @@ install_debian() {
   mmdebstrap --quiet --variant=minbase --include="${packages[*]}" \
     --aptopt='Acquire::Check-Valid-Until "false"' --aptopt='Acquire::Retries "3"' \
     --dpkgopt=force-unsafe-io --dpkgopt='path-exclude=/usr/share/'{doc,info,locale,man}'/*' \
-    bookworm "$root" "$mirror"
+    "$suite" "$root" "$mirror"
   # A host has no way out of its network. And its packages start and restart their services, as Debian's do.
   rm -f "$root"/etc/apt/sources.list.d/* "$root/usr/sbin/policy-rc.d"
   : >"$root/etc/resolv.conf"

@@ -23,7 +23,7 @@ from lab.errors import LabError, NotAvailableError
 from lab.hosts.cgroups import kill_cgroup, lab_cgroup
 from lab.hosts.commands import run
 from lab.hosts.host import Host
-from lab.hosts.image import USER, ensure_image
+from lab.hosts.image import REDIS_ON_DEBIAN_12, USER, Image, ensure_image
 
 _FOLDER = Path("/run/redis-ha-lab-hosts")
 _PREFIX = "198.19"
@@ -46,13 +46,14 @@ class Network:
         folder: Holds the files of the login. It is removed in the end.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, image: Image = REDIS_ON_DEBIAN_12) -> None:
+        self._wanted_image = image
         self.hosts: list[Host] = []
 
     def __enter__(self) -> Self:
         _require_tools()
         self._cgroups = lab_cgroup()
-        self._image = ensure_image()
+        self._image = ensure_image(self._wanted_image)
         _FOLDER.mkdir(0o700, exist_ok=True)
         _remove_leftovers(self._cgroups)
         with contextlib.ExitStack() as undo:

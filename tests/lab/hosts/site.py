@@ -14,6 +14,7 @@ with Site(workspace, INSTANCES, node_config=["appendonly yes"]) as site:
 from __future__ import annotations
 
 import contextlib
+import re
 import tempfile
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -129,6 +130,23 @@ class Site:
         more.setdefault("inventory", self.inventory.read_text())
         environment = {**self.environment(collections), **(environment or {})}
         return self.workspace.run(playbook, variables or {}, project=self.project, environment=environment, **more)
+
+    def run_typed(self, command: str) -> PlaybookRun:
+        """Run a command `ansible-playbook NAME ...` of the manual, with the site's inventory in place of its own."""
+        return self.workspace.run_typed(
+            self.with_own_addresses(command),
+            inventory=self.inventory.read_text(),
+            folder=self.project,
+            environment=self.environment(),
+        )
+
+    def with_own_addresses(self, text: str) -> str:
+        """Replace the manual's addresses in a text: Sentinels from 192.0.2.11 on, nodes from 192.0.2.21 on."""
+        for number, host in enumerate(self.hosts, 1):
+            text = re.sub(rf"\b192\.0\.2\.[12]{number}\b", host.address, text)
+        if "192.0.2." in text:
+            raise LabError(f"the site has no host for an address in: {text}")
+        return text
 
     def type(self, line: str, *, collections: Path = COLLECTIONS, **environment: str) -> tuple[int, str]:
         """Type a command in the project's folder. Return its status and all that it printed."""

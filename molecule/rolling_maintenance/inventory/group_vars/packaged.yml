@@ -1,9 +1,0 @@
-# SPDX-FileCopyrightText: The redis_ha.sentinel authors
-# SPDX-License-Identifier: GPL-3.0-or-later
-
----
-image: redis-7.0-services
-# Without it, start-stop-daemon cannot see which program a process of another user runs.
-container_options: [--cap-add=SYS_PTRACE]
-down_after_ms: 20000
-load_for_s: 3600
