@@ -93,7 +93,7 @@ matrix: setup-matrix  ## Test with every supported ansible-core, Python, redis-p
 	@$(NOX) $(ARGS)
 
 .PHONY: slow
-slow: setup  ## Run the commands of the pages that take minutes: build the image for AWX, upgrade real packages
+slow: setup  ## Run the commands of the pages that take minutes: build the image for AWX, install its collection
 	@$(NOX) -s slow -- $(ARGS)
 
 .PHONY: chaos
