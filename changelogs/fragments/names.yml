@@ -12,3 +12,6 @@ bugfixes:
     Before, Ansible ran the collection's file of that name. Those files now begin with ``redis_ha_``.
     The plan warns of the names that must stay, such as ``main.yml`` and those of the playbooks and roles.
   - A task file that imports a role, and then uses a lookup of that role in ``with_``, is no longer refused.
+  - >-
+    failover and replace_host roles - A hook may include any role of the collection. That role used to overwrite the
+    results of the outer one, which then lost its summary or its pre-check, or named the wrong report.

@@ -82,7 +82,8 @@ class Entry:
         self._task, self._templar, self._variables = task, templar, task_vars
         self._role = str(task.args.get("role", ""))
         joined = evaluate(templar, task_vars.get(JOINED)) or {}
-        self.joined = joined if joined.get("role") == self._role else {}
+        # A hook may call the same role again, with options of its own.
+        self.joined = joined if joined.get("role") == self._role and "__window_hook" not in task_vars else {}
         is_open = bool(task.args.get("enters")) and JOINED not in task_vars
         self.is_free = is_open and runs_freely(task, task_vars)
         self.has_company = is_open and not self.is_free and len(task_vars["ansible_play_batch"]) > 1

@@ -10,14 +10,15 @@
   when: __failover_exports_plan
 
 - name: Run the last hook
-  when: __failover_runs_a_last_hook
   ignore_errors: false
   block:
     - name: Run failover_{{ __failover_last_hook }}
-      ansible.builtin.include_tasks: "{{ __failover_hooks.files[__failover_last_hook] }}"
+      ansible.builtin.include_tasks: ../../window/tasks/redis_ha_hook.yml
       vars:
+        __window_hook: "{{ __failover_hooks.files[__failover_last_hook] }}"
         failover_python_interpreter: "{{ __failover_python }}"
-      when:
+      when: # On the block, these would apply to each task of the hook.
+        - __failover_runs_a_last_hook
         - __failover_options[__failover_last_hook] | length > 0
         - not __failover_hooks.missing[__failover_last_hook]
         - not __failover_hooks.rejected[__failover_last_hook]

@@ -39,8 +39,9 @@
     - failover_plan.outcome == 'planned'
 
 - name: Run failover_before_tasks
-  ansible.builtin.include_tasks: "{{ __failover_hooks.files.before_tasks }}"
+  ansible.builtin.include_tasks: ../../window/tasks/redis_ha_hook.yml
   vars:
+    __window_hook: "{{ __failover_hooks.files.before_tasks }}"
     failover_python_interpreter: "{{ __failover_python }}"
   when:
     - __failover_options.before_tasks | length > 0

@@ -86,7 +86,9 @@
     - __replace_host_options.stop_sentinel_tasks | length > 0
 
 - name: Stop the old Sentinel
-  ansible.builtin.include_tasks: "{{ __replace_host_hook.files.stop_sentinel_tasks }}"
+  ansible.builtin.include_tasks: ../../window/tasks/redis_ha_hook.yml
+  vars:
+    __window_hook: "{{ __replace_host_hook.files.stop_sentinel_tasks }}"
   when:
     - replace_host_plan.sentinel_runs
     - __replace_host_options.stop_sentinel_tasks | length > 0

@@ -100,3 +100,53 @@ def test_plan_warns_of_exactly_the_names_for_which_ansible_takes_a_file_of_the_c
     assert (ended.shown("OWN"), ended.shown("HAS")) == (["imported"], ["none"])
     hidden = re.findall(r"for which Ansible takes the collection's \S+/(\w+/\w+\.yml)", ended.text)
     assert set(hidden) == {"vars/main.yml", "playbooks/cordon.yml"}
+
+
+CORDON = role_task("cordon", "include_role", vars={"cordon_hosts": ["east1"]})
+RESULTS = say(
+    "HAS",
+    "{{ failover_result.outcome }} {{ failover_result.new_master.host }} {{ precheck_result.checks is defined }} "
+    "{{ postcheck_result.checks is defined }} {{ (report_files.html | basename).split('-')[0] }}",
+)
+
+
+@pytest.mark.parametrize("hook", ["before", "after"])
+def test_role_in_a_hook_leaves_the_results_and_the_summary_alone(own, hook):
+    own.write("hook.yml", [CORDON])
+    given = {f"failover_{hook}_tasks": "hook.yml", "failover_target": "east3"}
+    ended = own.run(play(role_task("failover"), RESULTS, hosts="east2", vars=given))
+    assert (ended.status, ended.shown("HAS")) == (0, ["switched 127.0.0.33 True True mymaster"])
+    assert "Ansible has ended the run" not in ended.text
+    assert ended.text.count("mymaster was moved from") == 1
+
+
+def test_role_in_the_failure_hook_does_not_make_the_run_green(own):
+    own.write("hook.yml", [CORDON, {"include_tasks": "page.yml"}])
+    own.write("page.yml", [say("OWN", "paged")])
+    own.write("veto.yml", [{"fail": {"msg": "Not today."}}])
+    given = {"failover_before_tasks": "veto.yml", "failover_failure_tasks": "hook.yml"}
+    ended = own.run(play(role_task("failover"), hosts="east2", vars=given))
+    assert (ended.status, ended.moves, ended.went_on, ended.shown("OWN")) == (2, 0, {}, ["paged"])
+    assert "Not today." in ended.text.partition("TASK [redis_ha.sentinel.failover : Show the result]")[2]
+
+
+@pytest.mark.parametrize(("hook", "hosts"), [("before", "east2"), ("after", "east1,east2")])
+def test_hook_moves_another_master_with_the_same_role(own, hook, hosts):
+    west = {"redis_ha_sentinels": own.west.sentinel_addresses[0], "failover_target": "west3"}
+    inner = {**west, "failover_before_tasks": "", "failover_after_tasks": "inner.yml" * (hook == "before")}
+    own.write("inner.yml", [{"debug": {}}])
+    own.write("hook.yml", [role_task("failover", "include_role", vars=inner)])
+    given = {f"failover_{hook}_tasks": "hook.yml", "failover_target": "east3"}
+    ended = own.run(play(role_task("failover"), RESULTS, hosts=hosts, vars=given))
+    assert (ended.status, set(ended.shown("HAS"))) == (0, {"switched 127.0.0.33 True True mymaster"})
+    assert (own.east.master().host, own.west.master().host) == ("127.0.0.33", "127.0.0.43")
+    assert "Ansible has ended the run" not in ended.text
+
+
+def test_role_in_a_hook_keeps_the_report_of_a_deployment_in_a_fleet(own):
+    own.write("hook.yml", [CORDON])
+    given = {"failover_after_tasks": "hook.yml", "failover_target": "east3", "fleet_role": "failover"}
+    ended = own.run(play(role_task("fleet"), hosts="east2", vars=given))
+    assert ended.status == 0
+    (report,) = own.workspace.folder.glob("reports/fleet-*-east2.md")
+    assert "was moved from" in report.read_text()
