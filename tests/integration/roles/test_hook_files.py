@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 
 import pytest
+import yaml
 
 from lab.sites.user_plays import play, role_task
 
@@ -24,7 +25,7 @@ def test_hook_gets_the_users_files_under_everyday_names(own):
     for name in names:
         own.write(f"hooks/{name}.yml", [say("OWN", name)])
     hook = [*({"include_tasks": f"{name}.yml"} for name in names), {"include_vars": "none.yml"}, say("HAS", "{{ a }}")]
-    own.write("hooks/before.yml", hook)
+    own.write("hooks/before.yml", yaml.safe_dump(hook))
     own.write("hooks/vars/none.yml", {"a": "own"})
     ended = own.type(f"{FAILOVER} -e failover_before_tasks=hooks/before.yml")
     assert (ended.status, ended.moves, ended.shown("OWN"), ended.shown("HAS")) == (0, 1, names, ["own"])
@@ -67,8 +68,8 @@ NAMED = {
     "loose.yml": {"include_tasks": "loose.yml"},
     "near.yml": {"include_tasks": "near.yml"},
     "usual.yml": {"include_tasks": "usual.yml"},
-    "own": {"include_role": {"name": "own"}},
     "roles/own": {"include_role": {"name": "roles/own"}},
+    "own": {"include_role": {"name": "own"}},  # The last, because older versions of Ansible end the run here.
 }
 ONLY_BESIDE_A_PLAY = {"above.j2", "templates/above.j2", "above.txt", "above.sh", "above.yml", "loose.yml", "own"}
 
@@ -78,13 +79,14 @@ def test_plan_warns_of_exactly_the_names_that_ansible_does_not_find(own):
         own.write(path, "{}" if "vars/" in path else "[]")
     # In check mode, the modules look for their source and change nothing.
     hook = [{"block": [task], "rescue": [say("LOST", name)], "check_mode": True} for name, task in NAMED.items()]
-    own.write("hooks/all.yml", hook)
+    # Older versions of Ansible do not know from which file a task in JSON comes.
+    own.write("hooks/all.yml", yaml.safe_dump(hook))
     planned = own.type(f"{FAILOVER} -e failover_after_tasks=hooks/all.yml --check")
     assert set(re.findall(r"needs (?:the role )?(\S+), which was not found", planned.text)) == ONLY_BESIDE_A_PLAY
     assert planned.status == 0
     assert f"Ansible looks in {own.workspace.folder}/hooks/templates, {own.workspace.folder}/hooks." in planned.text
     ended = own.type(f"{FAILOVER} -e failover_after_tasks=hooks/all.yml")
-    assert set(ended.shown("LOST")) == ONLY_BESIDE_A_PLAY
+    assert {*ended.shown("LOST"), *re.findall(r"the role '(\w+)' was not found", ended.text)} == ONLY_BESIDE_A_PLAY
 
     ended = own.run(play(role_task("failover"), hosts="east1", vars={"failover_after_tasks": "hooks/all.yml"}))
     assert (ended.status, ended.shown("LOST"), "may fail" in ended.text) == (0, [], False)
@@ -98,8 +100,8 @@ def test_plan_warns_of_exactly_the_names_for_which_ansible_takes_a_file_of_the_c
     own.write("hooks/before.yml", [*hook, {"include_tasks": "cordon.yml"}])
     ended = own.type(f"{FAILOVER} -e failover_before_tasks=hooks/before.yml")
     assert (ended.shown("OWN"), ended.shown("HAS")) == (["imported"], ["none"])
-    hidden = re.findall(r"for which Ansible takes the collection's \S+/(\w+/\w+\.yml)", ended.text)
-    assert set(hidden) == {"vars/main.yml", "playbooks/cordon.yml"}
+    hidden = re.findall(r"names (\S+), for which Ansible takes the collection's", ended.text)
+    assert hidden == ["main.yml", "cordon.yml"]
 
 
 CORDON = role_task("cordon", "include_role", vars={"cordon_hosts": ["east1"]})
