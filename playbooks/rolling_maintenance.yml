@@ -50,6 +50,31 @@
     - name: Read the inventory
       ansible.builtin.import_tasks: tasks/redis_ha_select.yml
 
+- name: Find the hosts to maintain
+  hosts: "{{ query('redis_ha.sentinel.play_hosts') }}"
+  gather_facts: false
+  vars: *variables
+  vars_files: "{{ lookup('redis_ha.sentinel.play_vars') }}"
+  tasks:
+    - name: Ask the servers
+      ansible.builtin.import_role:
+        name: redis_ha.sentinel.rolling
+        rolespec_validate: false # The first task checks the variables, and accepts a blank answer.
+      vars:
+        __redis_ha_on_the_controller: true
+
+- name: Look at every host
+  hosts: "{{ query('redis_ha.sentinel.play_hosts', 'found') }}"
+  gather_facts: false
+  strategy: ansible.builtin.linear
+  vars: *variables
+  vars_files: "{{ lookup('redis_ha.sentinel.play_vars') }}"
+  tasks:
+    - name: Look at the host
+      ansible.builtin.import_role:
+        name: redis_ha.sentinel.rolling
+        tasks_from: redis_ha_look
+
 - name: Plan the order of the hosts
   hosts: "{{ query('redis_ha.sentinel.play_hosts') }}"
   gather_facts: false
@@ -59,28 +84,14 @@
     - name: Plan the rolling maintenance
       ansible.builtin.import_role:
         name: redis_ha.sentinel.rolling
-        rolespec_validate: false # The first task checks the variables, and accepts a blank answer.
+        tasks_from: redis_ha_plan
       vars:
         __redis_ha_on_the_controller: true
-
-# The hosts have variables of their own.
-- name: Check the variables of every host
-  hosts: "{{ query('redis_ha.sentinel.play_hosts', 'hosts') }}"
-  gather_facts: false
-  # Another strategy, which ansible.cfg may set, ignores run_once and max_fail_percentage.
-  strategy: ansible.builtin.linear
-  any_errors_fatal: true
-  vars: *variables
-  vars_files: "{{ lookup('redis_ha.sentinel.play_vars') }}"
-  tasks:
-    - name: Check the variables
-      redis_ha.sentinel.guard:
-        role: rolling
-        playbook: rolling_maintenance
 
 - name: Maintain each host in turn
   hosts: "{{ query('redis_ha.sentinel.play_hosts', 'hosts') }}"
   gather_facts: false
+  # Another strategy, which ansible.cfg may set, ignores run_once and max_fail_percentage.
   strategy: ansible.builtin.linear
   order: inventory
   serial: "{{ query('redis_ha.sentinel.play_hosts', 'serial') }}"
@@ -94,7 +105,7 @@
         tasks_from: host
       vars:
         # All Sentinels, because the one that the operator named may be on a host that is away.
-        __redis_ha_all_sentinels: "{{ __rolling_start.sentinels }}"
+        __redis_ha_all_sentinels: "{{ __rolling_plan.sentinels }}"
         redis_ha_sentinels: "{{ __redis_ha_all_sentinels }}"
 
 - name: Finish the maintenance

@@ -16,7 +16,6 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ..module_utils._input.inventory_names import entries_in
 from ..module_utils._input.secrets import printable
-from ..plugin_utils._action.host_settings import read_settings
 from ..plugin_utils._action.locating import LocatingAction, cause_of
 from ..plugin_utils._common.display import FULL_VERBOSITY, quiet, show
 from ..plugin_utils._common.play import play_of
@@ -72,21 +71,17 @@ class ActionModule(LocatingAction):
     """
 
     _requires_connection = False
-    _VALID_ARGS = frozenset({"role", "connection", "request", "waivers", "playbook", "enters", "selects", "hosts"})
+    _VALID_ARGS = frozenset({"role", "connection", "request", "waivers", "playbook", "enters", "selects"})
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Validate the variables, and return the role's options or an error.
 
-        With the task argument ``selects``, choose instead the hosts of ``--limit`` on which the playbook runs. With
-        ``hosts``, return instead what their own variables say about a rolling maintenance.
+        With the task argument ``selects``, choose instead the hosts of ``--limit`` on which the playbook runs.
         """
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
         task_vars = task_vars or {}
-        if "hosts" in self._task.args:
-            found = {"settings": read_settings(self._task, self._templar, task_vars)}
-        else:
-            found = self._select(task_vars) if self._task.args.get("selects") else self._check(task_vars)
+        found = self._select(task_vars) if self._task.args.get("selects") else self._check(task_vars)
         return quiet({**result, "changed": False, **found}, self._display.verbosity)
 
     def _select(self, task_vars: dict[str, Any]) -> dict[str, Any]:

@@ -5,109 +5,88 @@
 
 from __future__ import annotations
 
+import functools
+import json
 import time
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
+from pathlib import Path
 from typing import Any
 
+from ansible import constants
 from ansible.errors import AnsibleError
 
-from ..plugin_utils._action.window import WindowAction
+from ..module_utils._input.times import in_utc
+from ..plugin_utils._action.own_host import OwnHostAction
+from ..plugin_utils._common.results import Result
 from ..plugin_utils._roles.rolling.steps import Steps, StopError
 
-PREVIOUS_RESULT = "__rolling_visit"
-"""The variable in which the role registers this action's result. The next call for the same batch continues from it."""
-GUARD = "__rolling_guard"
 TASK_FAILURES = "__rolling_task_failures"
-ANSWERS = "__rolling_answers"
-_HOOK_OPTION_BY_PRECEDING_STEP = {"check": "before_tasks", "verify": "after_tasks"}
-_KEPT_RESULT_KEYS = ("stop", "left", "is_hook_due", "goes_on", "seen", "end")
 _FORWARDED_RESULT_KEYS = ("warnings", "deprecations", "diff")
 _DROPPED_RESULT_KEYS = (*_FORWARDED_RESULT_KEYS, "exception", "ansible_facts")
 
 
-class ActionModule(WindowAction):
+class ActionModule(OwnHostAction):
     """Runs the steps of a rolling maintenance, once for all the hosts that are taken down together.
 
-    An error is returned in ``stop`` instead of failing the task, because each host must fail by itself to enter the
-    ``rescue`` block.
+    These hosts run the task one after the other. The first leaves its result in Ansible's temporary folder, where the
+    others find it. So all of them go on, or all of them fail.
     """
 
-    _VALID_ARGS = frozenset({"window", "batch", "steps"})
+    _VALID_ARGS = frozenset({"steps"})
     _requires_connection = True
+    _task: Any
     _module_warnings_and_diff: dict[str, Any]
-    _has_run_a_module = False
+
+    @functools.cached_property
+    def description(self) -> Result:
+        """How the role describes its run."""
+        return dict(self.value_of("__rolling_run"))
 
     def work(self) -> dict[str, Any]:
-        """Run the requested maintenance steps until one fails, or until the role has to run tasks on the hosts.
-
-        Those tasks are the user's own, or the backups and restores of redis.conf listed in the result's ``calls``.
-        ``left`` in the result lists the remaining steps. Without any steps, the task is skipped and keeps the last result.
-        """
-        if not self._task.args["steps"]:
-            earlier = self.variables[PREVIOUS_RESULT]
-            return {**{key: earlier[key] for key in _KEPT_RESULT_KEYS}, "calls": [], "skipped": True}
+        """Run the requested steps, or return the result that another host of the batch has got."""
         wanted, self._module_warnings_and_diff = list(self._task.args["steps"]), {}
-        batch, guard = self._task.args["batch"], self.variables[GUARD]
-        seen = self._batch_fields(batch, is_first="copy_to_finish" in wanted)
-        steps = Steps(
-            seen,
-            guard["options"],
-            guard["move"],
-            self._run_module,
-            self.store_state,
-            self.terminal.show_lines,
-            _utc_timestamp,
-        )
-        stop, is_hook_due = "", False
+        if wanted == ["look"]:
+            return self.look()
+        # The output is about the whole batch, so it needs no host's name above it.
+        self._task = self._task.copy()
+        self._task.run_once = True
+        path = Path(constants.DEFAULT_LOCAL_TMP, f"redis_ha_batch_{self.value_of('__rolling_start')['began_s']}")
+        batch = json.loads(path.read_text("utf-8")) if path.exists() else {}
+        if self.variables["inventory_hostname"] not in batch.get("seen", {}).get("batch", ()):
+            batch = {"seen": self._new_batch(), "results": {}}
+        if wanted[0] not in batch["results"]:
+            batch["results"][wanted[0]] = self._run_steps(wanted, batch["seen"])
+            path.write_text(json.dumps(batch), "utf-8")
+        return {**self._module_warnings_and_diff, **batch["results"][wanted[0]]}
+
+    def _new_batch(self) -> dict[str, Any]:
+        """Return the fields of a ``Batch`` before its first step."""
+        hosts, began_s = list(self.variables["ansible_play_batch"]), self.value_of("__rolling_start")["began_s"]
+        return {**self.value_of("__rolling_batch"), "batch": hosts, "run": f"{began_s} {','.join(hosts)}"}
+
+    def _run_steps(self, wanted: Sequence[str], seen: dict[str, Any]) -> dict[str, Any]:
+        """Run the steps, which add their results to ``seen``. Return the result of the task."""
+        hostvars = self.variables["hostvars"]
+        seen["lost"] = [host for host in seen["batch"] if host not in self.variables["ansible_play_batch"]]
+        seen["task_failures"] = {host: hostvars.raw_get(host).get(TASK_FAILURES) for host in seen["batch"]}
+        show, move = self.terminal.show_lines, self.guard["move"]
+        steps = Steps(seen, self.options, move, self._run_module, self.store_state, show, lambda: in_utc(time.time()))
+        if wanted == ["stop"]:
+            return steps.record_stop()
         try:
             if seen.pop("has_called", False):
-                steps.receive(self.value_of(ANSWERS))
-            while wanted and not (is_hook_due or steps.calls):
-                step = wanted.pop(0)
+                steps.receive(self.value_of("__rolling_answers"))
+            for step in wanted:
                 steps.run(step)
-                is_hook_due = self._has_hook_after(step)
-                if wanted and steps.may_change_servers(wanted[0]):
-                    break
         except StopError as error:
-            stop = str(error)
             steps.run("put_back")
-        # This task must not fail, but its "ok" would say that the steps have succeeded.
-        if stop and self._has_run_a_module:
-            self.terminal.show_lines(["The run cannot go on. The reason follows below."])
-        end = steps.stopped_result() if stop else {}
-        results = {key: value for key, value in seen.items() if key not in batch}
-        results["has_called"] = bool(steps.calls)
-        due = {"stop": stop, "left": wanted, "calls": steps.calls, "is_hook_due": is_hook_due}
-        status = {"skipped": True} if stop and not self._has_run_a_module else self._module_warnings_and_diff
-        return {**status, **due, "goes_on": any(due.values()), "seen": results, "end": end}
-
-    def _batch_fields(self, batch: Mapping[str, Any], is_first: bool) -> dict[str, Any]:
-        """Collect what is known about the hosts under maintenance, as the fields of a ``Batch``.
-
-        This merges the task argument ``batch``, the hosts' failures, and the results of earlier steps unless this is
-        the first task for these hosts (``is_first``).
-        """
-        alive, hostvars = list(self.variables["ansible_play_batch"]), self.variables["hostvars"]
-        earlier = {"batch": alive, "began_at": batch["now"]} if is_first else self.variables[PREVIOUS_RESULT]["seen"]
-        hosts = earlier["batch"]
-        return {
-            **earlier,
-            **batch,
-            "run": f"{batch['began_s']} {','.join(hosts)}",
-            "lost": [host for host in hosts if host not in alive],
-            "task_failures": {host: hostvars.raw_get(host).get(TASK_FAILURES) for host in hosts},
-        }
-
-    def _has_hook_after(self, step: str) -> bool:
-        """Return whether the user has given a task file to run after ``step`` on any host now under maintenance."""
-        guards = (self.variables["hostvars"].raw_get(host)[GUARD] for host in self.variables["ansible_play_batch"])
-        return step in _HOOK_OPTION_BY_PRECEDING_STEP and any(
-            guard["options"][_HOOK_OPTION_BY_PRECEDING_STEP[step]] for guard in guards
-        )
+            return {"failed": True, "msg": str(error), **({"calls": steps.calls} if steps.calls else {})}
+        seen["has_called"] = bool(steps.calls)
+        return {"calls": steps.calls, "owns_cordon": steps.owns_cordon()}
 
     def _run_module(self, name: str, arguments: Mapping[str, Any]) -> dict[str, Any]:
         """Run a module through its own action plugin, which chooses the delegate and shows the progress."""
-        self._has_run_a_module, task = True, self._task.copy()
+        task = self._task.copy()
         task.action, task.args = f"redis_ha.sentinel.{name}", {**self.connection_options, **arguments}
         action = self._shared_loader_obj.action_loader.get(
             task.action,
@@ -134,7 +113,3 @@ class ActionModule(WindowAction):
             for key, value in result.items()
             if key not in _DROPPED_RESULT_KEYS and not key.startswith("_ansible")
         }
-
-
-def _utc_timestamp() -> str:
-    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())

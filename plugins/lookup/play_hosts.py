@@ -20,8 +20,8 @@ extends_documentation_fragment:
 options:
   _terms:
     description:
-      - With V(all), the hosts of the first play are named. V(hosts) and V(serial) give those of the planned rolling
-        maintenance.
+      - With V(all), the hosts of the first play are named. V(found), V(hosts) and V(serial) give those of a rolling
+        maintenance. V(ungrouped) gives the hosts that get variables from that group.
     type: list
     elements: str
   among:
@@ -52,7 +52,7 @@ from typing import Any
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
-from ..plugin_utils._guard.limit import chosen_hosts, play_hosts, rolling_plan
+from ..plugin_utils._guard.limit import chosen_hosts, play_hosts, rolling_plan, tied_to_ungrouped
 
 
 class LookupModule(LookupBase):
@@ -62,10 +62,12 @@ class LookupModule(LookupBase):
         """Return the host patterns for a play of our playbooks, according to ``--limit``.
 
         By default these are the hosts that the playbook's first play chose to represent the deployments. The term
-        ``all`` gives every host from which that play may choose. The terms ``hosts`` and ``serial`` give those play
-        keywords for a planned rolling maintenance.
+        ``all`` gives every host from which that play may choose. The terms ``found``, ``hosts`` and ``serial`` give
+        the play keywords for a rolling maintenance.
         """
-        if terms and terms[0] in ("hosts", "serial"):
+        if "ungrouped" in terms:
+            return tied_to_ungrouped(variables)
+        if terms and terms[0] in ("found", "hosts", "serial"):
             return rolling_plan(variables)[terms[0]]
         if (
             hosts := play_hosts(variables, options.get("among"))

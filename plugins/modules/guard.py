@@ -64,11 +64,6 @@ options:
       - Whether to choose among the hosts of C(--limit), in place of all checks.
     type: bool
     default: false
-  hosts:
-    description:
-      - The hosts of a rolling maintenance, whose variables and task files are read in place of all checks.
-    type: list
-    elements: str
 """
 
 EXAMPLES = r"""
@@ -87,10 +82,6 @@ next_tasks:
   description: The task file with which the role goes on.
   returned: with O(enters)
   type: str
-settings:
-  description: For each host, what its maintenance needs, and the faults of its task files.
-  returned: with O(hosts)
-  type: dict
 began_s:
   description: The moment from which durations count, in seconds since 1970.
   returned: when nothing is refused

@@ -43,15 +43,11 @@ class WindowAction(ActionBase):
     started Ansible, regardless of ``become``.
 
     Attributes:
-        description: The option ``window``, in which the role describes its run.
-        guard: The result of the role's first task, which validates the variables and returns the options.
         variables: The variables of the task.
     """
 
     TRANSFERS_FILES = False
     _requires_connection = False
-    description: Result
-    guard: Result
     variables: Mapping[str, Any]
 
     def work(self) -> dict[str, Any]:
@@ -59,12 +55,22 @@ class WindowAction(ActionBase):
         raise NotImplementedError
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Load the argument ``window``, in which the role describes its run, then call :meth:`work` for the result."""
+        """Call :meth:`work` for the result."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
-        self.variables, self.description = task_vars or {}, self._task.args["window"]
-        self.guard = self.description["guard"]
+        self.variables = task_vars or {}
         return quiet({**result, "changed": False, **self.work()}, self._display.verbosity)
+
+    @functools.cached_property
+    def description(self) -> Result:
+        """The option ``window``, in which the role describes its run."""
+        return dict(self._task.args["window"])
+
+    @property
+    def guard(self) -> Result:
+        """The result of the role's first task, which validates the variables and returns the options."""
+        found: Result = self.description["guard"]
+        return found
 
     @property
     def options(self) -> Result:

@@ -89,6 +89,10 @@ class Inventory:
             if name != "all" and self._variable_names_of(group) & set(names)
         ]
 
+    def has_variables(self, group: str) -> bool:
+        """Return whether an inventory group sets any variable."""
+        return bool(self._variable_names_of(self._variable_manager._inventory.groups[group]))
+
     def addresses(
         self,
         host: str,

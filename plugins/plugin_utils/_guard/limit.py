@@ -71,14 +71,22 @@ def chosen_hosts(play_vars: Mapping[str, Any], templar: Any) -> list[str]:
 
 
 def rolling_plan(play_vars: Mapping[str, Any]) -> dict[str, list[Any]]:
-    """Return the play keywords ``hosts`` and ``serial`` for the rolling maintenance that was just planned.
+    """Return the play keywords for the rolling maintenance that was just planned.
 
-    The hosts are listed individually, because the inventory group would also hold those of an earlier maintenance.
+    ``found`` has the hosts to look at, and ``hosts`` and ``serial`` those to maintain, which are none in a dry run.
     """
     host = next(iter(_chosen(play_vars)), CONTROLLER)
     variables = play_vars["hostvars"].raw_get(host) if "hostvars" in play_vars else {}
-    plan = {} if variables.get("__rolling_guard", {}).get("check_mode", True) else variables.get("rolling_plan", {})
-    return {"hosts": [*map(_as_pattern, plan.get("order", ()))] or ["!all"], "serial": plan.get("serial") or [1]}
+    plan = variables.get("rolling_plan", {})
+    order = () if variables.get("__rolling_guard", {}).get("check_mode", True) else plan.get("order", ())
+    hosts = {"found": plan.get("hosts", ()), "hosts": order}
+    patterns = {keyword: [*map(_as_pattern, names)] or ["!all"] for keyword, names in hosts.items()}
+    return {**patterns, "serial": plan.get("serial") or [1]}
+
+
+def tied_to_ungrouped(play_vars: Mapping[str, Any]) -> list[str]:
+    """Return the hosts that would lose the variables of ``ungrouped``, such as their login, if they joined a group."""
+    return list(play_vars["groups"]["ungrouped"]) if Inventory(play_vars).has_variables("ungrouped") else []
 
 
 def _chosen(play_vars: Mapping[str, Any]) -> Collection[str]:

@@ -20,7 +20,7 @@ from . import catalog
 from .approval import BOUND_ROLES, bind
 from .delegates import ON_THE_CONTROLLER, candidates
 from .inventory import CONTROLLER
-from .names import CUT_OFF, DRY_RUN, Known, examine, not_followed, refusal, unknown_waivers
+from .names import CUT_OFF, DRY_RUN, NO_CONTACT, Known, examine, not_followed, refusal, unknown_waivers
 from .options import Reader, check_connection, has_connection
 from .resolver import Found, OptionError, Resolver, Source, is_secret
 from .selection import OFFLINE_PLAYBOOKS, SELECTION, Selection, selection_in, several_deployments
@@ -83,7 +83,7 @@ def admit(variables: Source, asked: Asked) -> Admitted:
         _require_omitted_variables(variables)
         return _admit(variables, asked)
     except OptionError as error:
-        raise GuardError("option_invalid", f"No server was contacted: {error}.") from None
+        raise GuardError("option_invalid", f"{NO_CONTACT}: {error}.") from None
 
 
 def _admit(variables: Source, asked: Asked) -> Admitted:

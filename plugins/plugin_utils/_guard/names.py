@@ -41,6 +41,9 @@ INTERNAL = re.compile(
 )
 """The prefixes of variables that only the roles and playbooks themselves may set."""
 
+NO_CONTACT = "No server was contacted"
+"""How the refusal of a variable begins."""
+
 FOREIGN_PREFIXES = ("ansible_", "awx_", "tower_", "vault_")
 """The prefixes of variables that Ansible and AWX set, and the usual one of those in a vault."""
 
@@ -204,7 +207,7 @@ def unknown_waivers(waivers: Collection[str]) -> tuple[str, ...]:
     )
 
 
-def refusal(sentences: Iterable[str], so_far: str = "No server was contacted") -> str:
+def refusal(sentences: Iterable[str], so_far: str = NO_CONTACT) -> str:
     """Join errors about variable names into one message. ``so_far`` opens it, and says how far the run got."""
     reasons = "; ".join(sentences)
     return (

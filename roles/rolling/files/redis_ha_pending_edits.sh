@@ -3,8 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 # Preserves pending edits in the nodes' redis.conf across a CONFIG REWRITE, which would restore the running values.
-#     redis_ha_pending_edits.sh [--python PATH] [--service NAME]... [--package NAME]... look|copy|put_back|set_role [FILE PID MASTER]...
-# With the options, the plan asks in the same call for what the maintenance needs. Those answers begin with "host".
+#     redis_ha_pending_edits.sh look|copy|put_back|set_role [FILE PID MASTER]...
 # FILE and PID are as the node reports them. MASTER is "HOST PORT", or empty for the role that the node has saved.
 # The script never prints a value from a file. It is a shell script because the host may have no Python.
 set -eu
@@ -117,47 +116,6 @@ put_back() {
     status=1
 }
 
-# Without a path, any Python that Ansible may discover will do.
-ask_python() {
-    echo "host seen yes"
-    for address in $(hostname -I 2>/dev/null); do echo "host address $address"; done
-    for python in ${1:-python3 python /usr/libexec/platform-python /usr/bin/python3.* /usr/local/bin/python3*}; do
-        if command -v "$python" >/dev/null; then return; fi
-    done
-    echo "host no_python yes"
-}
-
-# Like Ansible's module service, it accepts a unit of systemd or an init script. A masked unit cannot be restarted.
-ask_service() {
-    unit=$(systemctl show -p LoadState -p ActiveState -p UnitFileState -- "$1" 2>/dev/null || true)
-    case $unit in *LoadState=*) echo "host systemd yes" ;; esac
-    case $unit in
-        *LoadState=masked*) return ;;
-        *LoadState=not-found*) [ -e "/etc/init.d/$1" ] || return 0 ;;
-        *LoadState=*) ;;
-        *) [ -e "/etc/init.d/${1%.service}" ] || [ -e "/etc/init/$1.conf" ] || [ -e "/etc/service/$1" ] || return 0 ;;
-    esac
-    echo "host service $1"
-    case $unit in *ActiveState=inactive*) echo "host stopped $1" ;; esac
-    case $unit in *UnitFileState=disabled*) echo "host disabled $1" ;; esac
-}
-
-ask_package() {
-    if [ -s /var/lib/dpkg/status ]; then
-        case $(dpkg-query -W -f '${Status}' -- "$1" 2>/dev/null) in
-            hold*) echo "host held $1" ;;
-            *' installed') ;;
-            *) if apt-cache show -- "$1" >/dev/null 2>&1; then echo "host no_package $1"; else echo "host unlisted $1"; fi ;;
-        esac
-    elif command -v rpm >/dev/null; then
-        rpm -q --quiet --whatprovides -- "$1" || echo "host no_package $1"
-    fi
-}
-
-while :; do
-    case $1 in --python) ask_python "$2" ;; --service) ask_service "$2" ;; --package) ask_package "$2" ;; *) break ;; esac
-    shift 2
-done
 action=$1 status=0
 shift
 while [ $# -ge 3 ]; do

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# Runs on each batch of hosts that are taken down together. A task that runs once for the batch never fails itself.
-# Instead, every host fails with the same message in the next redis_ha_stop.yml.
+# What happens to one host, from top to bottom. With rolling_serial, a batch of hosts takes each step together.
+# The first failure on any of them sends them all to "rescue", and no further host is begun.
 - name: Read the options for this host
   redis_ha.sentinel.guard:
     role: rolling
@@ -11,81 +11,105 @@
   register: __rolling_guard
   ignore_errors: false
 
-- name: Maintain these hosts
+- name: Maintain the host
   # Overrides the play's setting. Continuing after a failure would take down this host or the next.
   ignore_errors: false
   ignore_unreachable: false
   module_defaults:
     group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
   block:
+    - name: Finish what an interrupted run has left
+      ansible.builtin.include_tasks: redis_ha_finish.yml
+      when: inventory_hostname in __rolling_plan.interrupted
+
     - name: Check that the deployment can do without the host
       redis_ha.sentinel.rolling_steps:
-        window: "{{ __rolling_run }}"
-        batch: "{{ __rolling_batch }}"
-        steps: [copy_to_finish, finish, put_back, check, copy_to_drain, drain, put_back_with_role, wait_for_aof]
-      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
-      become: false
-      run_once: true
-      register: __rolling_visit
+        steps: [check]
+      # The first host of a batch does the work, and the others get its result. With run_once they would miss "rescue".
+      <<: &once_for_the_batch
+        throttle: 1
+        delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+        become: false
+        register: __rolling_visit
 
-    - name: Copy the nodes' files, or write their roles
+    - name: Go on to rolling_before_tasks
+      ansible.builtin.include_tasks: redis_ha_hook.yml
+      vars:
+        __rolling_stage: before
+      when: __rolling_options.before_tasks | length > 0
+
+    # A switchover rewrites redis.conf, which would erase the edits that are waiting for the restart.
+    - name: Find the configuration files to copy
+      redis_ha.sentinel.rolling_steps:
+        steps: [copy_to_drain]
+      <<: *once_for_the_batch
+
+    - name: Copy redis.conf
       ansible.builtin.import_tasks: redis_ha_edits.yml
       vars:
-        __rolling_calls: "{{ __rolling_visit.calls }}"
         __rolling_action: copy_or_set_role
-      run_once: true
 
-    # A stop or a hook comes first. The action then skips itself, because "when" would lose the registered result.
-    - name: "{{ __rolling_step_names.drain }}"
+    - name: "{{ 'Cordon the host, and move any master off it' if __rolling_options.cordon | default(false) else 'Move any master off the host' }}"
       redis_ha.sentinel.rolling_steps:
-        window: "{{ __rolling_run }}"
-        batch: "{{ __rolling_batch }}"
-        steps: "{{ [] if __rolling_visit.stop or __rolling_visit.is_hook_due else __rolling_visit.left }}"
-      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
-      become: false
-      run_once: true
-      register: __rolling_visit
+        steps: [drain, put_back_with_role]
+      <<: *once_for_the_batch
 
-    - name: Run rolling_before_tasks, the remaining steps, and then rolling_maintenance_tasks
-      ansible.builtin.import_tasks: redis_ha_next.yml
+    - name: Restore redis.conf from its copy, with the node's new role
+      ansible.builtin.import_tasks: redis_ha_edits.yml
       vars:
-        __rolling_phase: before
+        __rolling_action: put_back
+
+    - name: Wait for any append-only file that is being rewritten
+      redis_ha.sentinel.rolling_steps:
+        steps: [wait_for_aof]
+      <<: *once_for_the_batch
+
+    # The restart, the reboot, the upgrade, or your own tasks.
+    - name: Go on to rolling_maintenance_tasks
+      ansible.builtin.include_tasks: "{{ __rolling_maintenance_file }}"
+      vars:
+        __rolling_stage: maintenance
 
     - name: Wait until every server is back, and run the post-check
       redis_ha.sentinel.rolling_steps:
-        window: "{{ __rolling_run }}"
-        batch: "{{ __rolling_batch }}"
-        steps: [verify, check_takeover, copy_to_uncordon, uncordon, put_back, release]
-      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
-      become: false
-      run_once: true
-      register: __rolling_visit
+        steps: [verify]
+      <<: *once_for_the_batch
 
-    - name: Run rolling_after_tasks, and the remaining steps
-      ansible.builtin.import_tasks: redis_ha_next.yml
+    - name: Go on to rolling_after_tasks
+      ansible.builtin.include_tasks: redis_ha_hook.yml
       vars:
-        __rolling_phase: after
+        __rolling_stage: after
+      when: __rolling_options.after_tasks | length > 0
+
+    - name: Check that the host's replicas can take over
+      redis_ha.sentinel.rolling_steps:
+        steps: [check_takeover, copy_to_uncordon]
+      <<: *once_for_the_batch
+
+    - name: Lift the cordon, if the run has set one
+      ansible.builtin.include_tasks: redis_ha_uncordon.yml
+      when: __rolling_visit.owns_cordon
+
+    - name: Record the host as done
+      redis_ha.sentinel.rolling_steps:
+        steps: [release]
+      <<: *once_for_the_batch
   rescue:
     - name: Save the error
       redis_ha.sentinel.keep:
         value: "{{ ansible_failed_result }}"
       register: __rolling_failure
 
-    - name: Save the result
-      redis_ha.sentinel.keep:
-        value: "{{ __rolling_visit.end | default(__rolling_unknown_end, true) }}"
-      register: rolling_result
+    - name: Restore redis.conf, if a copy is left
+      ansible.builtin.import_tasks: redis_ha_edits.yml
+      vars:
+        __rolling_action: put_back
 
     - name: Record where the run has stopped
-      redis_ha.sentinel.record_moves:
-        window: "{{ __rolling_run }}"
-        state: "{{ rolling_result.state }}"
-      run_once: true
-      failed_when: false # The error to report is the one that came before.
-      # An empty stage means that a task outside the maintenance steps failed. The state file then stays unchanged.
-      when:
-        - rolling_result.stage | length > 0
-        - rolling_result.state | length > 0
+      redis_ha.sentinel.rolling_steps:
+        steps: [stop]
+      throttle: 1
+      register: rolling_result
 
     - name: Open the maintenance window
       ansible.builtin.import_role:
@@ -97,7 +121,7 @@
         __rolling_stage: failure
       when: __rolling_options.failure_tasks | length > 0
 
-    - name: Close the maintenance window
+    - name: Write the report, show how to resume, and fail
       ansible.builtin.import_role:
         name: redis_ha.sentinel.window
         tasks_from: close

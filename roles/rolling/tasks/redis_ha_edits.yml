@@ -12,7 +12,7 @@
     executable: /bin/sh # Ansible's temporary folder may be mounted noexec.
   loop: "{{ __rolling_calls }}"
   loop_control:
-    label: "{{ item.files | default(item.host, true) }}"
+    label: "{{ item.files }}"
   delegate_to: "{{ item.host | default('localhost') }}"
   vars:
     # A delegated task keeps its own inventory_hostname. An address that is made from it would lead to another host.
@@ -22,9 +22,12 @@
     ansible_podman_host: "{{ hostvars[__rolling_file_host].ansible_podman_host | default(__rolling_address) }}"
     ansible_lxd_host: "{{ hostvars[__rolling_file_host].ansible_lxd_host | default(__rolling_address) }}"
     ansible_incus_host: "{{ hostvars[__rolling_file_host].ansible_incus_host | default(__rolling_address) }}"
-    __rolling_address: "{{ hostvars[__rolling_file_host].ansible_host | default(__rolling_file_host) }}"
-    __rolling_file_host: "{{ __rolling_name | default(inventory_hostname) }}"
-  become: "{{ item.become | default(true) }}"
+    __rolling_address: "{{ __rolling_host.address | default(hostvars[__rolling_file_host].ansible_host | default(__rolling_file_host)) }}"
+    __rolling_file_host: "{{ __rolling_start.name | default(inventory_hostname) }}"
+    # Unlike a module with pipelining, a script asks for a terminal, which a restricted SSH key does not get.
+    ansible_ssh_use_tty: "{{ __rolling_host.has_tty | default(true) }}"
+  become: true
+  run_once: true
   check_mode: false # In check mode it only looks.
   register: __rolling_edits
   changed_when: __rolling_edits.stdout | default('') is search('(?m)^written ')

@@ -2,11 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Reset the results
+# A hook may have run the role move_back, and left its result.
+- name: Reset the results # noqa: var-naming[no-role-prefix]
   ansible.builtin.set_fact:
     __rolling_intent: {}
     __rolling_finished: {}
     __rolling_failure: {}
+    move_back_result: {}
 
 - name: Fail if some hosts were not maintained
   ansible.builtin.fail:

@@ -9,7 +9,7 @@
         name: "{{ item }}"
         state: restarted
       become: true
-      loop: "{{ rolling_services | redis_ha.sentinel.name_list | reject('in', __rolling_start.skipped_services) | list }}"
+      loop: "{{ rolling_services | redis_ha.sentinel.name_list | reject('in', __rolling_plan.skipped_services[inventory_hostname] | default([])) | list }}"
   rescue:
     - name: Save the error
       ansible.builtin.import_tasks: redis_ha_task_failure.yml

@@ -2,8 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# A host on which the tasks fail waits for the rest of its batch. Then the next steps stop the whole batch.
+# The other hosts of the batch find this at their next step, and stop too.
 - name: Save the error of the failed task
   ansible.builtin.set_fact:
     __rolling_task_failures: >-
       {{ ansible_failed_result | redis_ha.sentinel.decide('rolling_hook', __rolling_stage, ansible_failed_task.no_log | default(false)) }}
+
+- name: Stop at this host
+  ansible.builtin.fail:
+    msg: "{{ inventory_hostname }}: {{ __rolling_task_failures[__rolling_stage] }}"
+  when: __rolling_stage != 'failure'

@@ -97,7 +97,8 @@ def test_restart_refuses_what_is_sure_to_fail_and_runs_once_that_is_corrected(si
         f"On redis-3, rolling_after_tasks: {site.folder}/site.yml is a playbook. "
         "Name a file that has only the list of its tasks. "
         "On redis-5, restart needs the host, but Ansible cannot log in "
-        "(Failed to connect to the host via ssh: Connection refused). "
+        '(Data could not be sent to remote host "127.0.0.5". Make sure this host can be reached over ssh: '
+        "Connection refused). "
         "Restore the access, or leave the host out of rolling_hosts. Nothing was done."
     )
     assert (site.restarter.restarted, (site.folder / "state.json").exists()) == ([], False)
@@ -136,9 +137,10 @@ def test_dry_run_reads_variables_of_the_play_and_only_warns_of_what_may_go_well(
         "redis-1": "rolling_services=overridden-by-the-play",
         "redis-2": "units=no-such-package rolling_maintenance_tasks=upgrade",
         "redis-3": f"units=later rolling_before_tasks={site.file('install.yml', '- debug:')}",
-        "redis-4": f"{NO_SSH} ansible_user='{{{{ inventory_hostname }}}}'",
+        "redis-4": f"{NO_SSH} rolling_before_tasks={site.folder}/install.yml",
         "redis-5": "ansible_python_interpreter=/no/python",
-        "redis-6": "ansible_become=true ansible_become_user=nobody ansible_become_exe=/bin/false",
+        "redis-6": "ansible_become=true ansible_become_user=nobody ansible_become_exe=/bin/false "
+        f"rolling_before_tasks={site.folder}/install.yml",
     }
     hosts = {host: f"rolling_maintenance_tasks=restart {own}" for host, own in hosts.items()}
     hosts["localhost"] = "ansible_connection=local rolling_maintenance_tasks=restart"
@@ -149,7 +151,7 @@ def test_dry_run_reads_variables_of_the_play_and_only_warns_of_what_may_go_well(
         "On redis-2, upgrade may fail, because apt's current lists have no package no-such-package.",
         "On redis-3, there is no service later to restart.",
         "On redis-4, restart needs the host, but Ansible cannot log in",
-        "On redis-5, /no/python was not found",
+        "On redis-5, restart needs the host, but a module has failed there",
         "On redis-6, restart needs the host, but a command with become has failed",
         f"A real run cannot write the state file {site.folder}/no/state.json.",
     ]

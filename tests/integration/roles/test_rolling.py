@@ -415,3 +415,44 @@ def test_waiver_allows_upgrading_last_old_version_replica_that_skips_writes(
             run = roll(workspace, mixed, upgrader.url, tmp_path / "state", **given)
         assert run.succeeded, run.stdout
         assert (mixed.master(), old.command("GET", "session")) == (upgraded, "kept")
+
+
+def test_each_step_is_shown_once_where_it_happens(workspace: Workspace, tmp_path: Path) -> None:
+    given: dict[str, Any] = {"rolling_hosts": "redis-1", "rolling_cordon": True}
+    for stage in ("before", "maintenance", "after"):
+        (tmp_path / f"{stage}.yml").write_text(json.dumps([{"name": f"Hook {stage}", "debug": {"var": "group_names"}}]))
+        given[f"rolling_{stage}_tasks"] = f"{tmp_path}/{stage}.yml"
+    with Deployment(replicas=2, host=HOSTS[:3], down_after_ms=15_000) as three:
+        shorten_sentinel_info_period(three.sentinels)
+        run = roll(workspace, three, "", tmp_path / "state.json", **given)
+    assert run.succeeded, run.stdout
+    steps = (
+        "Check that the deployment can do without the host",
+        "Hook before",
+        "Cordon the host, and move any master off it",
+        "Hook maintenance",
+        "Wait until every server is back, and run the post-check",
+        "Hook after",
+        "Check that the host's replicas can take over",
+        "Lift the cordon of the host",
+        "Record the host as done",
+    )
+    assert tuple(re.findall(rf"^TASK \[.* : ({'|'.join(steps)})\]", run.stdout, re.MULTILINE)) == steps
+    assert [run.result(it)["changed"] for it in ("Record the start", "Cordon the host")] == [False, True]
+    assert run.result("Hook before")["group_names"] == ["redis_ha_rolling_now"]
+
+
+def test_failed_step_sends_every_host_of_the_batch_to_its_failure_tasks(workspace: Workspace, tmp_path: Path) -> None:
+    """Only Sentinels are on redis-4 and redis-5, so they go together. The maintenance leaves one of them down."""
+    (tmp_path / "failure.yml").write_text(json.dumps([{"name": "Hook", "debug": {"var": "rolling_result.stage"}}]))
+    given = {"rolling_hosts": "redis-4,redis-5", "rolling_serial": 2, "rolling_stall_timeout": 2}
+    with (
+        Deployment(replicas=2, sentinels=5, host=HOSTS, down_after_ms=15_000) as five,
+        DowntimeTracker(five) as away,
+        Restarter(five, away) as restarter,
+    ):
+        restarter.keeps_down.add(HOSTS[4])
+        hook = {"rolling_failure_tasks": f"{tmp_path}/failure.yml"}
+        run = roll(workspace, five, restarter.url, tmp_path / "state.json", **given, **hook)
+    assert [it["rolling_result.stage"] for it in run.results("Hook")] == ["wait", "wait"], run.stdout
+    assert run.message.startswith("Stopped at redis-4, redis-5, while waiting for its servers: ")

@@ -17,7 +17,6 @@ import pytest
 from lab import Deployment, Process
 from lab.checkout import CHECKOUT
 from lab.servers.replica_priority import priority
-from lab.sites.host_maintenance import shell_with_services
 
 SCRIPT = CHECKOUT / "roles/rolling/files/redis_ha_pending_edits.sh"
 MEGABYTE = 2**20
@@ -263,15 +262,3 @@ def test_conflicting_config_edit_and_backup_of_killed_run_are_both_kept(pair: tu
     assert (words(master), earlier.read_text().endswith("maxmemory 200mb")) == (["copied", "kept"], True)
     earlier.unlink()
     assert (call("put_back", master), restarted(master)) == ("", (300, replica.port))
-
-
-def test_script_tells_which_services_and_which_python_the_host_has(tmp_path: Path) -> None:
-    questions = "--python /no/python --service redis --service redis-server look"
-    shell = shell_with_services(tmp_path, "redis")
-    done = subprocess.run([shell, SCRIPT, *questions.split()], capture_output=True, text=True, check=True)
-    assert {line for line in done.stdout.splitlines() if not line.startswith("host address ")} == {
-        "host seen yes",
-        "host no_python yes",
-        "host systemd yes",
-        "host service redis",
-    }

@@ -28,7 +28,6 @@ class Call:
 
     host: str
     arguments: str
-    has_no_files: bool
 
 
 @dataclass(frozen=True)
@@ -43,7 +42,6 @@ class Answer:
     stdout: str
     stderr: str
     msg: Message
-    unreachable: bool
 
     @property
     def where(self) -> str:
@@ -54,10 +52,6 @@ class Answer:
         """Return the paths that the script printed as ``WORD PATH``, for a ``word`` such as ``copied``."""
         return [line.partition(" ")[2] for line in self.stdout.splitlines() if line.startswith(f"{word} ")]
 
-    def facts(self, word: str) -> list[str]:
-        """Return the values that the script printed about the host itself, as ``host WORD VALUE``."""
-        return [value for kind, value in self.pairs("host") if kind == word]
-
     def pairs(self, word: str) -> list[tuple[str, str]]:
         """Return (value, path) from each output line ``WORD VALUE PATH`` of the script that begins with ``word``.
 
@@ -67,9 +61,7 @@ class Answer:
 
     @property
     def failure(self) -> str:
-        said = [
-            line for line in f"{self.stdout}\n{self.stderr}".splitlines() if not line.startswith(("written ", "host "))
-        ]
+        said = [line for line in f"{self.stdout}\n{self.stderr}".splitlines() if not line.startswith("written ")]
         return "" if self.rc == 0 else " ".join(" ".join(said).split()) or self.msg.strip() or NOT_KNOWN_WHY
 
 
@@ -110,7 +102,6 @@ def survey(answers: Sequence[Answer], hosts: Sequence[str]) -> tuple[dict[str, A
     ``answers`` are the results of inspecting the files with the script. Return a dictionary with those ``hosts``
     and ``are_copied`` (whether a killed run has left backups), and the lines to print in the plan.
     """
-    answers = [answer for answer in answers if not answer.item.has_no_files]
     out_of_reach = {answer.item.host for answer in answers if answer.failure or not answer.pairs("kept")}
     return {
         "hosts": [host for host in hosts if out_of_reach.isdisjoint((host, ""))],

@@ -38,7 +38,7 @@ from .order import (
     warn_of_unmatched_sentinels,
     with_stopped_sentinels,
 )
-from .readiness import HostSettings, judge_hosts, with_questions
+from .readiness import Look, judge_hosts
 from .refused_writes import refused_writes
 from .state_file import (
     Record,
@@ -71,11 +71,11 @@ class PlanInput:
         shared: Inventory host -> its ``ansible_host``, if that is the address of another host.
         missing: A sentence for each task file that was not found.
         sentinels: The Sentinels as the operator has named them.
-        settings: What the own variables of each host to maintain say.
+        looks: What each host to maintain has shown.
         state: The text of the state file.
         failure: Why the Sentinels could not be queried; empty if they could.
         health: The pre-check of each master.
-        answers: The results of inspecting each host and its redis.conf with redis_ha_pending_edits.sh.
+        answers: The results of inspecting each node's redis.conf with redis_ha_pending_edits.sh.
     """
 
     maintenance: str
@@ -99,7 +99,7 @@ class PlanInput:
     state_path: str
     has_state_file: bool
     lacks_state_folder: bool
-    settings: Mapping[str, HostSettings]
+    looks: Mapping[str, Look]
     masters: Mapping[str, MasterView]
     failure: str
     health: tuple[Health, ...]
@@ -146,10 +146,9 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
             _refuse_existing_cordons(cordoned)
         _refuse_held_nodes(inputs)
         order = _remaining_batches(inputs, groups, record, cordoned, repairs)
-        # The role plans before it looks at the hosts, too. What an earlier play has seen must not keep it from looking.
         looks = calls("look", (node for group in groups for node in group.nodes), wanted)
-        nothing |= {"hosts": wanted, "calls": with_questions(looks, inputs.settings, wanted)}
-        doubts, skipped_services = judge_hosts(inputs.settings, inputs.answers, groups, left)
+        nothing |= {"hosts": wanted, "calls": looks}
+        doubts, skipped_services = judge_hosts(inputs.looks, groups, left)
     except RefusalError as refusal:
         return {**nothing, "refusal": f"{explain(refusal, inputs.state_path)} Nothing was done."}
     if inputs.lacks_state_folder:
@@ -175,6 +174,7 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         "notes": doubts,
         "skipped_services": skipped_services,
         "edits": edits,
+        "interrupted": order[0] if order and (record.pending or edits["are_copied"]) else [],
         "blocked_before": list(record.blocked_before),
         "batches": order,
         "order": in_turn,

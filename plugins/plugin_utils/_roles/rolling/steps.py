@@ -3,7 +3,7 @@
 
 """Runs the modules before and after the maintenance of a batch of hosts, and writes the state file between them.
 
-They are not tasks, because Ansible prints three lines for each task and host, even for a task that it skips.
+roles/rolling/tasks/host.yml gives their order.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -45,7 +45,6 @@ class Steps:
         show: Prints lines.
         now: The time in UTC.
         calls: The runs of the script that backs up or restores redis.conf, which are due before the next step.
-        just_seen: The topology, if the check has read it in this task and nothing has run since.
     """
 
     seen: dict[str, Any]
@@ -56,7 +55,6 @@ class Steps:
     show: Callable[[list[str]], None]
     now: Callable[[], str]
     calls: list[dict[str, str]] = field(default_factory=list)
-    just_seen: Result | None = None
 
     def run(self, step: str) -> None:
         """Run one step, such as ``check``, ``drain`` or ``verify``, for the hosts under maintenance.
@@ -68,7 +66,7 @@ class Steps:
             StopError: This step has failed, or anything before it.
         """
         {
-            "copy_to_finish": self._copy_to_finish,
+            "copy_to_finish": lambda: self._copy(lambda group: group.nodes),
             "finish": self._finish_interrupted_moves,
             "check": self._precheck_hosts,
             "copy_to_drain": self._copy_to_drain,
@@ -83,23 +81,20 @@ class Steps:
             "release": self._mark_hosts_done,
         }[step]()
 
-    def may_change_servers(self, step: str) -> bool:
-        """Return whether ``step`` may move a master or change a cordon. It then begins a task, whose name says so."""
-        if step == "finish":
-            return bool(self._compute_batch_state()["finish"])
-        return step == "drain" or (step == "uncordon" and self._owns_cordon())
-
     def receive(self, results: Iterable[Result]) -> None:
         """Raise ``StopError`` if the ``results`` of the script show a failed backup or restore of redis.conf."""
         self._stop_for_edits(failures(parse(Answer, result) for result in results))
 
-    def stopped_result(self) -> dict[str, Any]:
-        """Return the role's result after a ``StopError``.
+    def record_stop(self) -> dict[str, Any]:
+        """Write to the state file where the run has stopped, and return the role's result.
 
-        If writing the state file was the failure, it reports the state that was last stored.
+        If no step has failed, for example because that file cannot be written, report the state that was last stored.
         """
         end: dict[str, Any] = self._compute_batch_state()["end"]
         if end["stage"]:
+            # The error to report is the one that came before.
+            if end["state"]:
+                self.store(end["state"])
             return end
         stored = read_record(self.seen["state"])
         left = [host for host in stored.hosts if host not in stored.done]
@@ -126,7 +121,6 @@ class Steps:
         if USERS not in self.seen["waivers"]:
             self.seen["takeover"] = [self._run_health_check(name, "before") for name in step["master_names"]]
             step = self._batch_state_or_raise_if_failed()["step"]
-        self.just_seen = None if self.seen.get("takeover") else self.seen["topology"]
         self.show(step["lines"])
 
     def _wait_for_aof_after_drain(self) -> None:
@@ -164,10 +158,6 @@ class Steps:
             files = files.after(topology)
         return next_line_s > 0
 
-    def _copy_to_finish(self) -> None:
-        if self._compute_batch_state()["finish"] or self.seen["edits"].get("are_copied"):
-            self._copy(lambda group: group.nodes)
-
     def _copy_to_drain(self) -> None:
         batch = self.seen["batch"]
         if self._batch_state_or_raise_if_failed()["step"]["touched"]:
@@ -180,7 +170,7 @@ class Steps:
                 del self.seen["put_back"]
 
     def _copy_to_uncordon(self) -> None:
-        if self._batch_state_or_raise_if_failed()["step"]["touched"] and self._owns_cordon():
+        if self._batch_state_or_raise_if_failed()["step"]["touched"] and self.owns_cordon():
             self._copy(lambda group: group.on(self.seen["batch"]))
 
     def _copy(self, rewritten: Callable[[MasterGroup], Iterable[Node]]) -> list[MasterGroup]:
@@ -212,7 +202,7 @@ class Steps:
         self._put_back()
 
     def _read_groups_anew(self) -> list[MasterGroup]:
-        topology, self.just_seen = parse(Topology, self.just_seen or self.run_module("topology_info", {})), None
+        topology = parse(Topology, self.run_module("topology_info", {}))
         self._stop_for_edits("" if "masters" in topology.raw else topology.reason)
         return self._groups_of(topology)
 
@@ -279,7 +269,7 @@ class Steps:
         """
         progress = parse(Batch, self.seen)
         groups = self._groups_of(progress.topology)
-        if not self._owns_cordon() and cordoned_hosts(groups, progress.batch):
+        if not self.owns_cordon() and cordoned_hosts(groups, progress.batch):
             return "The host's existing cordon stays. Sentinel may still promote a replica there that is not cordoned"
         if not self.options["cordon"]:
             self._save_cordoned(progress.batch)
@@ -292,7 +282,7 @@ class Steps:
                 )
         return "The host is cordoned, so that Sentinel promotes it last. The resumed run lifts the cordon"
 
-    def _owns_cordon(self) -> bool:
+    def owns_cordon(self) -> bool:
         """Return whether this maintenance itself cordons the current hosts, and so has to undo that afterwards.
 
         A cordon changes ``replica-priority`` so that Sentinel promotes a node last.
@@ -331,7 +321,7 @@ class Steps:
 
     def _run_cordon_module(self, hosts: list[str], state: str) -> Result:
         arguments = {"hosts": hosts, "state": state, **self._select_role_options("rewrite_config")}
-        is_wanted = self._owns_cordon() if state == "absent" else self.options["cordon"]
+        is_wanted = self.owns_cordon() if state == "absent" else self.options["cordon"]
         return self.run_module("cordon", arguments) if is_wanted and hosts else {}
 
     def _run_health_check(self, master_name: str, phase: str, **more: Any) -> Result:

@@ -939,7 +939,8 @@ class Visit:
                 seen["task_failures"] = {"redis-1": {stage: "broken"} if stage == failed_stage else {}}
             steps.run("release")
         except StopError:
-            self.stopped = steps.stopped_result()
+            steps.store = lambda _state: ""
+            self.stopped = steps.record_stop()
         self.stored = read_record(seen["state"])
 
     def fails(self, call: str) -> bool:
@@ -1006,7 +1007,7 @@ def wait_for_aof(
     try:
         steps.run(step)
     except StopError:
-        stopped = steps.stopped_result()
+        stopped = steps.record_stop()
     assert polls == []
     return [line.partition("file of ")[2].partition(":6379: ")[0] for line in lines if "waits" in line], stopped
 
@@ -1237,20 +1238,6 @@ def test_config_backup_and_role_update_share_one_call_without_drain_or_cordon() 
     assert steps.calls == []
 
 
-@pytest.mark.parametrize(
-    ("host", "is_new_task", "reads"), [("redis-2", False, 1), ("redis-2", True, 2), ("redis-1", False, 2)]
-)
-def test_topology_is_read_again_only_if_something_ran_since_the_check(host: str, is_new_task: bool, reads: int) -> None:
-    steps, modules = steps_with_files(host), []
-    steps.options = {**steps.options, "cordon": False, "max_lag_bytes": 5, "min_sentinels": 0}
-    steps.run_module = lambda name, _arguments: modules.append(name) or {"masters": with_files(), "checks": []}
-    steps.run("check")
-    if is_new_task:
-        steps = Steps(steps.seen, steps.options, {}, steps.run_module, steps.store, print, steps.now)
-    steps.run("copy_to_drain")
-    assert modules.count("topology_info") == reads
-
-
 def test_headline_warns_of_node_that_restarted_as_second_master() -> None:
     wait = {"settled": True, "second_masters": ["192.0.2.1:6379"]}
     state = flow(at(["redis-1"], wait=wait, began_at=NOW))["end"]["state"]
@@ -1258,31 +1245,35 @@ def test_headline_warns_of_node_that_restarted_as_second_master() -> None:
     assert headline.startswith("192.0.2.1:6379 came back as a second master, and any writes that clients sent there")
 
 
-def steps_with_files(batch: str, topology: Any = None, **edits: Any) -> Steps:
-    seen = at([batch], topology={"masters": with_files()}, edits={"hosts": ["redis-1", "redis-2"], **edits})
+def steps_with_files(batch: str, topology: Any = None) -> Steps:
+    seen = at([batch], topology={"masters": with_files()}, edits={"hosts": ["redis-1", "redis-2"]})
     options = {"rewrite_config": True, "cordon": True}
     return Steps(seen, options, {}, lambda *_: topology or seen["topology"], lambda _state: "", print, lambda: NOW)
 
 
 @pytest.mark.parametrize(
-    ("batch", "step", "are_copied", "hosts"),
+    ("batch", "step", "hosts"),
     [
-        ("redis-1", "copy_to_drain", False, ["redis-1", "redis-2"]),
-        ("redis-2", "copy_to_drain", False, ["redis-2"]),
-        ("redis-1", "copy_to_uncordon", False, ["redis-1"]),
-        ("redis-2", "copy_to_finish", False, []),
-        ("redis-2", "copy_to_finish", True, ["redis-1", "redis-2"]),
+        ("redis-1", "copy_to_drain", ["redis-1", "redis-2"]),
+        ("redis-2", "copy_to_drain", ["redis-2"]),
+        ("redis-1", "copy_to_uncordon", ["redis-1"]),
+        ("redis-2", "copy_to_finish", ["redis-1", "redis-2"]),
     ],
 )
-def test_config_files_are_backed_up_and_restored_around_config_rewrite(
-    batch: str, step: str, are_copied: bool, hosts: list[str]
-) -> None:
-    steps = steps_with_files(batch, are_copied=are_copied)
+def test_config_files_are_backed_up_and_restored_around_config_rewrite(batch: str, step: str, hosts: list[str]) -> None:
+    steps = steps_with_files(batch)
     steps.run(step)
     assert [(call["action"], call["host"]) for call in steps.calls] == [("copy", host) for host in hosts]
     steps.run("put_back_with_role")
     assert [(call["action"], call["host"]) for call in steps.calls] == [("put_back", host) for host in hosts]
     assert [call["host"] for call in steps.calls if call["arguments"].endswith("'::1 6379'")] == [batch] * bool(hosts)
+
+
+def test_first_host_finishes_an_interrupted_run_only_if_that_has_left_a_copy_or_a_switchover() -> None:
+    killed = Visit(ALL_CALLS.index("drain")).stored.as_result()
+    assert plan(asked(MIXED))["interrupted"] == []
+    assert plan(asked(MIXED, answers=[answer("redis-2", "copied /a\nkept 1 /a")]))["interrupted"] == ["redis-3"]
+    assert plan(asked(MIXED, state=killed))["interrupted"] == ["redis-1"]
 
 
 def test_failed_config_file_backup_stops_batch() -> None:
@@ -1291,7 +1282,7 @@ def test_failed_config_file_backup_stops_batch() -> None:
     with pytest.raises(StopError):
         steps.receive([answer("redis-2", "written /a", rc=1, stderr="cp: No space left on device\n")])
     said = "Stopped at redis-1, while preserving pending edits of configuration files: redis-2: cp: No space left on device. "
-    assert steps.stopped_result()["msg"].startswith(said)
+    assert steps.record_stop()["msg"].startswith(said)
     with pytest.raises(StopError, match="no Sentinel"):
         steps_with_files("redis-1", {"msg": "no Sentinel"}).run("copy_to_drain")
 

@@ -10,27 +10,28 @@ from typing import Any
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move_back import plan_failback
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.plan import plan
-from unit.plugins.plugin_utils._roles.test_rolling import answer, asked, master
+from unit.plugins.plugin_utils._roles.test_rolling import asked, master
 
 DEFAULTS = ["redis-server", "redis-sentinel"]
 NODE, BOTH, SENTINEL = "redis-1", "redis-3", "redis-4"
 SITE = {"shop": master(6379, (1, 2, 3), (3, 4, 5))}
-NO_SSH = {"rc": None, "unreachable": True, "msg": "Connection refused"}
-UPGRADE, REBOOT = {"maintenance": "upgrade"}, {"maintenance": "reboot"}
+NO_SSH = {"fault": "login", "msg": "Connection refused"}
+NO_SUDO = {"fault": "become", "msg": "Missing sudo password"}
+HOOK, OWN_TASKS = {"has_before_tasks": True}, {"maintenance": "/a.yml"}
+UPGRADE, REBOOT = {"maintenance": "upgrade", "packages": DEFAULTS}, {"maintenance": "reboot"}
 
 
-def has(*services: str, more: str = "", manager: str = "host systemd yes\n") -> dict[str, Any]:
-    return {"stdout": f"host seen yes\n{manager}" + "".join(f"host service {it}\r\n" for it in services) + more}
+def has(*services: str, more: str = "", manager: str = "systemd yes\n") -> dict[str, Any]:
+    return {"stdout": f"{manager}" + "".join(f"service {it}\n" for it in services) + more}
 
 
 def on(*numbers: int) -> dict[str, Any]:
-    return has(*DEFAULTS, more="".join(f"host address 192.0.2.{it}\n" for it in numbers))
+    return has(*DEFAULTS, more="".join(f"address 192.0.2.{it}\n" for it in numbers))
 
 
 def planned(host: str, own: dict[str, Any], seen: dict[str, Any], **more: Any) -> dict[str, Any]:
-    usual = {"maintenance": "restart", "services": DEFAULTS, "packages": DEFAULTS, "is_delegable": True}
-    given = {"settings": {host: usual | own}, "answers": [answer(host, **seen)], **more}
-    return plan(asked(SITE, **given))
+    look = {"maintenance": "restart", "services": DEFAULTS, **own, **seen}
+    return plan(asked(SITE, looks={host: look}, **more))
 
 
 CASES: dict[str, tuple[str, dict[str, Any], dict[str, Any], str, str]] = {
@@ -45,31 +46,35 @@ CASES: dict[str, tuple[str, dict[str, Any], dict[str, Any], str, str]] = {
     "the upgrade installs it": (
         NODE,
         UPGRADE,
-        has("redis-server", more="host no_package redis-sentinel"),
+        has("redis-server", more="no_package redis-sentinel"),
         "warnings",
         "upgrade will install what is not installed now: redis-sentinel.",
     ),
-    "a mistyped package": (NODE, UPGRADE, has(*DEFAULTS, more="host unlisted rdis"), "warnings", "no package rdis."),
-    "a held package": (NODE, UPGRADE, has(*DEFAULTS, more="host held redis"), "warnings", "held package: redis."),
-    "the master's machine": (BOTH, {}, on(1), "warnings", "master 192.0.2.1:6379, which belongs to redis-1. A restart"),
-    "the master's machine for own tasks": (BOTH, {"maintenance": "/a.yml"}, on(1), "warnings", "of the master"),
-    "a replica's machine": (BOTH, {}, on(2), "warnings", "replica 192.0.2.2:6379, which belongs to redis-2."),
+    "a mistyped package": (NODE, UPGRADE, has(*DEFAULTS, more="unlisted rdis"), "warnings", "no package rdis."),
+    "a held package": (NODE, UPGRADE, has(*DEFAULTS, more="held redis"), "warnings", "held package: redis."),
+    "the master's machine": (BOTH, {}, on(1), "refusal", "master 192.0.2.1:6379, which belongs to redis-1. A restart"),
+    "the master's machine after a hook": (BOTH, REBOOT | HOOK, on(1), "refusal", "of the master"),
+    "the master's machine for own tasks": (BOTH, OWN_TASKS, on(1), "warnings", "of the master"),
+    "a replica's machine": (BOTH, {}, on(2), "refusal", "replica 192.0.2.2:6379, which belongs to redis-2."),
     "its own machine": (BOTH, {}, on(3), "", ""),
     "a machine that it shares": (BOTH, {}, on(1, 3), "", ""),
     "a machine that its Sentinel shares": (SENTINEL, {}, on(1, 4), "", ""),
     "a machine behind NAT": (BOTH, {}, on(99), "", ""),
     "no packages": (BOTH, UPGRADE | {"packages": []}, has(*DEFAULTS), "warnings", "rolling_packages is empty"),
-    "a stopped service": (BOTH, {}, has(*DEFAULTS, more="host stopped redis-server"), "warnings", "will start"),
-    "no start at boot": (NODE, REBOOT, has("redis", more="host disabled redis"), "warnings", "redis may not start"),
-    "an unused service": (NODE, REBOOT, has("redis", more="host stopped redis\nhost disabled redis"), "", ""),
-    "a reboot of the controller": (NODE, REBOOT | {"connection": "local"}, has(), "warnings", "connection is local"),
+    "a stopped service": (BOTH, {}, has(*DEFAULTS, more="stopped redis-server"), "warnings", "will start"),
+    "no start at boot": (NODE, REBOOT, has("redis", more="disabled redis"), "warnings", "redis may not start"),
+    "an unused service": (NODE, REBOOT, has("redis", more="stopped redis\ndisabled redis"), "", ""),
+    "a reboot of the controller": (NODE, REBOOT | {"is_local": True}, has(), "warnings", "connection is local"),
     "no SSH for a reboot": (NODE, REBOOT, NO_SSH, "refusal", "reboot needs the host"),
     "no SSH for an upgrade": (SENTINEL, UPGRADE, NO_SSH, "refusal", "upgrade needs the host"),
     "no SSH, and nothing to restart": (NODE, {"services": []}, NO_SSH, "warnings", "your tasks may need the host"),
     "a hook may open SSH": (NODE, {"has_before_tasks": True}, NO_SSH, "warnings", "cannot log in"),
-    "another login": (NODE, {"is_delegable": False}, NO_SSH, "warnings", "cannot log in"),
-    "no home": (NODE, {}, NO_SSH | {"msg": "Failed to create temporary directory."}, "warnings", "cannot log in"),
-    "no sudo": (NODE, {}, {"rc": None, "msg": "Missing sudo password"}, "warnings", "(Missing sudo password)"),
+    "no sudo": (NODE, {}, NO_SUDO, "refusal", "(Missing sudo password). Check sudo"),
+    "a hook may install sudo": (NODE, HOOK, NO_SUDO, "warnings", "(Missing sudo password)"),
+    "own tasks may need no sudo": (NODE, OWN_TASKS, NO_SUDO, "warnings", "your tasks may need the host"),
+    "no Python": (NODE, {}, {"fault": "python", "msg": "python3: not found"}, "warnings", "Install Python"),
+    "a variable that is refused": (NODE, {"refusals": ["x=soon is no number."]}, has(*DEFAULTS), "refusal", "x=soon"),
+    "a play that skips the host": (NODE, {"maintenance": ""}, {"skipped": True}, "", ""),
 }
 
 
@@ -107,15 +112,8 @@ def test_unreachable_host_that_is_done_does_not_keep_the_run_from_resuming() -> 
 
 
 def test_node_that_is_stopped_during_the_plan_still_has_its_edits_kept_later() -> None:
-    (call,) = planned(NODE, {}, has())["calls"]
-    found = planned(NODE, {}, has("redis-server") | {"item": call})
-    assert NODE in found["edits"]["hosts"]
-
-
-@pytest.mark.parametrize(("maintenance", "becomes"), [("restart", True), ("/a.yml", False)])
-def test_host_without_files_is_asked_with_become_only_if_its_maintenance_needs_that(maintenance, becomes) -> None:
-    (call,) = planned(SENTINEL, {"maintenance": maintenance}, has())["calls"]
-    assert call["become"] is becomes
+    found = planned(NODE, {}, has("redis-server"))
+    assert (found["calls"], NODE in found["edits"]["hosts"]) == ([], True)
 
 
 def test_errors_about_the_state_file_show_its_path() -> None:

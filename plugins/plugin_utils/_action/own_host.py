@@ -1,0 +1,97 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The steps of a rolling maintenance that run on the host itself, with its own variables and login.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from ansible import context
+from ansible.errors import AnsibleConnectionFailure, AnsibleError
+
+from .._common.text import listed
+from .._guard.catalog import COLLECTION
+from .._guard.main import Asked, GuardError, admit
+from .._guard.names import NO_CONTACT
+from .._guard.resolver import OptionError
+from .._guard.variables import Variables
+from .._records.parser import parse
+from .._roles import task_files
+from .._roles.rolling.readiness import Fault, Look, questions
+from .window import WindowAction
+
+_HOOKS = ("before_tasks", "maintenance_tasks", "after_tasks", "failure_tasks")
+_LISTS_BY_MAINTENANCE = {"restart": ["services"], "upgrade": ["services", "packages"]}
+
+
+class OwnHostAction(WindowAction):
+    """Runs the scripts of the role rolling on the host of the task."""
+
+    @functools.cached_property
+    def _own(self) -> Variables:
+        return Variables(self._templar, self.variables, self._task)
+
+    def look(self) -> dict[str, Any]:
+        """Return the fields of a ``Look``: what the host's variables say, and what the host has."""
+        settings = self._settings()
+        answer = self._run_script("redis_ha_look.sh", questions(parse(Look, settings)))
+        # The role needs these two to reach the host's redis.conf from the play of another host.
+        login = {"address": self._play_context.remote_addr}
+        login |= {} if answer.get("fault") else {"has_tty": "tty yes" in answer["stdout"]}
+        return {**settings, **answer, **login, "is_local": self._connection.transport == "local"}
+
+    def _settings(self) -> dict[str, Any]:
+        try:
+            options = admit(self._own, Asked("rolling", "rolling_maintenance")).roles["options"]
+        except GuardError as error:
+            return {"refusals": [str(error).removeprefix(f"{NO_CONTACT}: ")]}
+        maintenance, has_before_tasks = options["maintenance_tasks"], bool(options["before_tasks"])
+        found: dict[str, Any] = _task_file_faults(options, self.variables["ansible_search_path"])
+        try:
+            for name in _LISTS_BY_MAINTENANCE.get(maintenance, ()):
+                found[name] = list(listed(self._own.value(f"rolling_{name}")))
+        except OptionError as error:
+            # The user's first tasks may gather the facts that a template needs, and an upgrade gathers one.
+            if not has_before_tasks:
+                found["refusals" if maintenance == "restart" else "doubts"].append(f"{error}.")
+        return {**found, "maintenance": maintenance, "has_before_tasks": has_before_tasks}
+
+    def _run_script(self, name: str, arguments: Sequence[str]) -> dict[str, Any]:
+        """Run a script of the role through a module, which needs the same login and Python as the maintenance does.
+
+        Return its ``stdout``. Or return the kind of ``fault``, and Ansible's message as ``msg``.
+        """
+        script = (COLLECTION / "roles/rolling/files" / name).read_text("utf-8")
+        options = {"argv": ["/bin/sh", "-s", "--", *arguments], "stdin": script}
+        try:
+            result = self._execute_module("ansible.legacy.command", options, task_vars=self.variables)
+            if "cmd" in result:
+                # The facts name the Python that Ansible has discovered, so that later tasks need not look again.
+                return {key: result[key] for key in ("stdout", "ansible_facts", "warnings") if key in result}
+            # Input keeps SSH from asking for a terminal.
+            plain = self._low_level_execute_command("/bin/sh", in_data=b"exit 0\n")
+        except AnsibleError as error:
+            is_login = isinstance(error, AnsibleConnectionFailure)
+            return {"fault": (Fault.LOGIN if is_login else Fault.BECOME).value, "msg": str(error)}
+        said = result.get("module_stdout") or result.get("module_stderr") or result.get("msg")
+        return {"fault": (Fault.BECOME if plain["rc"] else Fault.PYTHON).value, "msg": said}
+
+
+def _task_file_faults(options: Mapping[str, str], search_path: list[str]) -> dict[str, list[str]]:
+    """Sort the faults of a host's task files into ``refusals`` and ``doubts``."""
+    read = task_files.examine(options, "rolling", search_path, context.CLIARGS.get("args") or ())
+    refusals: list[str] = []
+    warnings, has_earlier_tasks = list(read["warnings"]), False
+    for hook in _HOOKS:
+        if fault := read["missing"][hook] or read["rejected"][hook]:
+            # A good run does not include the failure tasks, and earlier tasks may write a missing file.
+            is_sure = hook != "failure_tasks" and not (read["missing"][hook] and has_earlier_tasks)
+            (refusals if is_sure else warnings).append(fault)
+        has_earlier_tasks |= options[hook] not in ("", *task_files.READY_MADE)
+    return {"refusals": refusals, "doubts": warnings}

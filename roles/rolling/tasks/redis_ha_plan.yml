@@ -1,0 +1,39 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+# Runs where tasks/main.yml ran, after the look at the hosts. It shows the plan, or refuses the maintenance.
+- name: Plan the maintenance
+  # Overrides the play's setting. Otherwise the maintenance would start even though its plan was refused.
+  ignore_errors: false
+  ignore_unreachable: false
+  block:
+    - name: Look at the nodes' files
+      ansible.builtin.import_tasks: redis_ha_edits.yml
+      vars:
+        __rolling_calls: "{{ rolling_plan.calls }}"
+        __rolling_action: look
+
+    - name: Save the plan
+      redis_ha.sentinel.keep:
+        value: "{{ __rolling_asked | combine(__rolling_looks) | redis_ha.sentinel.decide('rolling_plan') }}"
+      register: rolling_plan
+
+    - name: Show the order of the hosts
+      redis_ha.sentinel.say:
+        lines: "{{ rolling_plan.lines }}"
+        failure: "{{ rolling_plan.refusal }}"
+        defer_remedy: true
+
+    - name: Get the plan approved
+      ansible.builtin.include_tasks: redis_ha_approval.yml
+      when: __rolling_guard.approval.is_needed
+
+    - name: Record the start of the maintenance
+      redis_ha.sentinel.record_moves:
+        window: "{{ __rolling_run }}"
+        state: "{{ rolling_plan.state }}"
+      changed_when: false
+  rescue:
+    - name: End the run
+      ansible.builtin.import_tasks: redis_ha_refusal.yml

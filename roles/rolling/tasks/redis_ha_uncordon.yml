@@ -1,0 +1,21 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+- name: Copy redis.conf
+  ansible.builtin.import_tasks: redis_ha_edits.yml
+  vars:
+    __rolling_action: copy
+
+- name: Lift the cordon of the host
+  redis_ha.sentinel.rolling_steps:
+    steps: [uncordon, put_back]
+  throttle: 1
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+  become: false
+  register: __rolling_visit
+
+- name: Restore redis.conf from its copy
+  ansible.builtin.import_tasks: redis_ha_edits.yml
+  vars:
+    __rolling_action: put_back
