@@ -5,15 +5,19 @@
 
 from __future__ import annotations
 
+from typing import Callable
+
 from ..plugin_utils._action.move import MoveAction
 from ..plugin_utils._action.progress import DrainFormatter
+from ..plugin_utils._common.results import Result
 
 
 class ActionModule(MoveAction):
     """Runs the module drain, which moves all masters off some hosts, and prints each switchover as it ends."""
 
     module_name = "redis_ha.sentinel.drain"
+    before_move_is_shown: Callable[[Result], None] | None = None
 
     def formatter(self) -> DrainFormatter:
         """Return the formatter that prints one progress line for each finished switchover."""
-        return DrainFormatter()
+        return DrainFormatter(self.before_move_is_shown)

@@ -13,7 +13,6 @@ from pathlib import Path
 from typing import Any
 
 from ansible import constants
-from ansible.errors import AnsibleError
 
 from ..module_utils._input.times import in_utc
 from ..plugin_utils._action.own_host import OwnHostAction
@@ -35,6 +34,7 @@ class ActionModule(OwnHostAction):
     _VALID_ARGS = frozenset({"steps"})
     _requires_connection = True
     _task: Any
+    _steps: Steps
     _module_warnings_and_diff: dict[str, Any]
 
     @functools.cached_property
@@ -45,12 +45,12 @@ class ActionModule(OwnHostAction):
     def work(self) -> dict[str, Any]:
         """Run the requested steps, or return the result that another host of the batch has got."""
         wanted, self._module_warnings_and_diff = list(self._task.args["steps"]), {}
-        if wanted == ["look"]:
-            return self.look()
+        if wanted in (["look"], ["restart"]):
+            return self.look() if wanted == ["look"] else self.restart()
         # The output is about the whole batch, so it needs no host's name above it.
         self._task = self._task.copy()
         self._task.run_once = True
-        path = Path(constants.DEFAULT_LOCAL_TMP, f"redis_ha_batch_{self.value_of('__rolling_start')['began_s']}")
+        path = Path(constants.DEFAULT_LOCAL_TMP, f"redis_ha_batch_{self.start['began_s']}")
         batch = json.loads(path.read_text("utf-8")) if path.exists() else {}
         if self.variables["inventory_hostname"] not in batch.get("seen", {}).get("batch", ()):
             batch = {"seen": self._new_batch(), "results": {}}
@@ -61,7 +61,7 @@ class ActionModule(OwnHostAction):
 
     def _new_batch(self) -> dict[str, Any]:
         """Return the fields of a ``Batch`` before its first step."""
-        hosts, began_s = list(self.variables["ansible_play_batch"]), self.value_of("__rolling_start")["began_s"]
+        hosts, began_s = list(self.variables["ansible_play_batch"]), self.start["began_s"]
         return {**self.value_of("__rolling_batch"), "batch": hosts, "run": f"{began_s} {','.join(hosts)}"}
 
     def _run_steps(self, wanted: Sequence[str], seen: dict[str, Any]) -> dict[str, Any]:
@@ -69,8 +69,14 @@ class ActionModule(OwnHostAction):
         hostvars = self.variables["hostvars"]
         seen["lost"] = [host for host in seen["batch"] if host not in self.variables["ansible_play_batch"]]
         seen["task_failures"] = {host: hostvars.raw_get(host).get(TASK_FAILURES) for host in seen["batch"]}
+        restarts = {host: hostvars.raw_get(host).get("__rolling_restart", {}) for host in seen["batch"]}
+        seen["must_restart"] = [
+            host for host, it in restarts.items() if it.get("must_restart_in") == self.start["began_s"]
+        ]
         show, move = self.terminal.show_lines, self.guard["move"]
-        steps = Steps(seen, self.options, move, self._run_module, self.store_state, show, lambda: in_utc(time.time()))
+        steps = self._steps = Steps(
+            seen, self.options, move, self._run_module, self.store_state, show, lambda: in_utc(time.time())
+        )
         if wanted == ["stop"]:
             return steps.record_stop()
         try:
@@ -82,27 +88,21 @@ class ActionModule(OwnHostAction):
             steps.run("put_back")
             return {"failed": True, "msg": str(error), **({"calls": steps.calls} if steps.calls else {})}
         seen["has_called"] = bool(steps.calls)
-        return {"calls": steps.calls, "owns_cordon": steps.owns_cordon()}
+        return {"calls": steps.calls, "has_cleanup": steps.has_cleanup()}
+
+    def _record_move(self, row: Result) -> None:
+        """Store the result of a switchover at once, because its drain may go on for a while, and be interrupted.
+
+        The history waits for the drain's own result, which may say more.
+        """
+        state = self._steps.with_shown_move(row)
+        if not self.write_state(state):
+            self.leave_summary({**self.description, "state": state})
 
     def _run_module(self, name: str, arguments: Mapping[str, Any]) -> dict[str, Any]:
         """Run a module through its own action plugin, which chooses the delegate and shows the progress."""
-        task = self._task.copy()
-        task.action, task.args = f"redis_ha.sentinel.{name}", {**self.connection_options, **arguments}
-        action = self._shared_loader_obj.action_loader.get(
-            task.action,
-            task=task,
-            connection=self._connection,
-            play_context=self._play_context,
-            loader=self._loader,
-            templar=self._templar,
-            shared_loader_obj=self._shared_loader_obj,
-        )
-        try:
-            result = action.run(task_vars=self.variables)
-        except AnsibleError as error:
-            result = {"failed": True, "msg": str(error)}
-        finally:
-            action.cleanup()
+        arguments = {**self.connection_options, **arguments}
+        result = self.run_action(f"redis_ha.sentinel.{name}", arguments, before_move_is_shown=self._record_move)
         for key in filter(result.get, _FORWARDED_RESULT_KEYS):
             self._module_warnings_and_diff.setdefault(key, []).extend(
                 [result[key]] if isinstance(result[key], Mapping) else result[key]

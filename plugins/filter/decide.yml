@@ -49,6 +49,7 @@ DOCUMENTATION:
         - rolling_end
         - rolling_give_back
         - rolling_hook
+        - rolling_packages
         - rolling_plan
         - status
 

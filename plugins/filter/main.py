@@ -38,7 +38,7 @@ from ..plugin_utils._roles.failover import flow as failover
 from ..plugin_utils._roles.history import table
 from ..plugin_utils._roles.history_file import read_text
 from ..plugin_utils._roles.rolling import flow as rolling
-from ..plugin_utils._roles.rolling import moves, plan
+from ..plugin_utils._roles.rolling import look, moves, plan
 from ..plugin_utils._terminal.checks import check_lines
 from ..plugin_utils._terminal.moves import drain_lines, failover_lines
 from ..plugin_utils._terminal.status import topology_lines
@@ -66,6 +66,7 @@ DECISIONS: dict[str, Callable[..., dict[str, Any]]] = {
     "rolling_end": rolling.end,
     "rolling_give_back": moves.give_back,
     "rolling_hook": rolling.hook_failure,
+    "rolling_packages": look.installs,
     "rolling_plan": partial(plan.plan, look_up=look_up),
     "status": status.artifact,
 }

@@ -19,7 +19,7 @@ extends_documentation_fragment:
 description:
   - Serves the role P(redis_ha.sentinel.rolling#role). Runs the modules of each step, and writes the state file.
   - Reads the role's own variables. The first host of a batch does the work, and the others get its result.
-  - The step V(look) runs on each host itself, and is the only one that the role runs in check mode.
+  - The steps V(look) and V(restart) run on each host itself. In check mode, the role runs only V(look).
 options:
   steps:
     description:
@@ -42,8 +42,8 @@ calls:
   returned: success
   type: list
   elements: dict
-owns_cordon:
-  description: Whether the run has to lift a cordon of these hosts.
+has_cleanup:
+  description: Whether the run has to lift a cordon of these hosts, or to take a role out of a read-only file.
   returned: success
   type: bool
 """

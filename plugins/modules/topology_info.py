@@ -91,6 +91,18 @@ masters:
         tilt:
           description: Whether it is in TILT mode, in which it takes no action after a clock jump or a stall.
           type: bool
+        process_run_id:
+          description: An id that changes at each start, from C(INFO server).
+          type: str
+          version_added: 1.8.0
+        process_id:
+          description: Its process id, from C(INFO server).
+          type: int
+          version_added: 1.8.0
+        build_id:
+          description: The id of its program's build, which a security fix changes even if the version stays.
+          type: str
+          version_added: 1.8.0
         tilt_total:
           description: How often it has been in TILT since it started. Only Valkey 9 and later report it.
           type: int
@@ -264,6 +276,10 @@ masters:
           description: Its process id, from C(INFO server).
           type: int
           version_added: 1.1.0
+        build_id:
+          description: The id of its program's build, which a security fix changes even if the version stays.
+          type: str
+          version_added: 1.8.0
         role:
           description: V(master) or V(replica).
           type: str
@@ -294,6 +310,10 @@ masters:
           description: V(err) if the last rewrite of its append-only file has failed, otherwise V(ok).
           type: str
           version_added: 1.5.0
+        rdb_last_save_status:
+          description: V(err) if its last background save has failed, otherwise V(ok).
+          type: str
+          version_added: 1.8.0
         paused_actions:
           description: What is paused. Valkey reports it from 8.1 on.
           type: str

@@ -55,6 +55,8 @@ class SentinelView:
     version: tuple[int, int, int] = (0, 0, 0)
     run_id: str = ""
     process_id: str = ""
+    pid: int | None = None
+    build_id: str = ""
     tilt: bool = False
     tilt_total: int = -1
     master: MasterEntry | None = None

@@ -9,21 +9,32 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import functools
+import time
 from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible import context
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
+from .._common.results import Result
 from .._common.text import listed
-from .._guard.catalog import COLLECTION
+from .._guard.catalog import COLLECTION, own_templates
 from .._guard.main import Asked, GuardError, admit
 from .._guard.names import NO_CONTACT
 from .._guard.resolver import OptionError
 from .._guard.variables import Variables
 from .._records.parser import parse
 from .._roles import task_files
-from .._roles.rolling.readiness import Fault, Look, questions
+from .._roles.rolling.look import (
+    DEFAULT_SERVICES,
+    Fault,
+    Look,
+    questions,
+    services_to_restart,
+    services_with_replaced_programs,
+)
+from .._roles.rolling.restart import restart_unit
+from .._roles.window import failure_of
 from .window import WindowAction
 
 _HOOKS = ("before_tasks", "maintenance_tasks", "after_tasks", "failure_tasks")
@@ -37,14 +48,80 @@ class OwnHostAction(WindowAction):
     def _own(self) -> Variables:
         return Variables(self._templar, self.variables, self._task)
 
+    @functools.cached_property
+    def start(self) -> Result:
+        """The options of the whole run, and the moment at which it began."""
+        return dict(self.value_of("__rolling_start"))
+
     def look(self) -> dict[str, Any]:
         """Return the fields of a ``Look``: what the host's variables say, and what the host has."""
         settings = self._settings()
-        answer = self._run_script("redis_ha_look.sh", questions(parse(Look, settings)))
+        answer = self._ask_host(settings)
         # The role needs these two to reach the host's redis.conf from the play of another host.
         login = {"address": self._play_context.remote_addr}
         login |= {} if answer.get("fault") else {"has_tty": "tty yes" in answer["stdout"]}
         return {**settings, **answer, **login, "is_local": self._connection.transport == "local"}
+
+    def restart(self) -> dict[str, Any]:
+        """Restart the host's services. The host is asked for them again, because the user's tasks may have changed it."""
+        settings = {"maintenance": self.options["maintenance_tasks"], **self._lists(self.options["maintenance_tasks"])}
+        look = parse(Look, {**settings, **self._ask_host(settings)})
+        if look.msg:
+            return {"failed": True, "unreachable": look.fault == Fault.LOGIN, "msg": look.msg}
+        services = services_to_restart(look)
+        services += sorted(set(services_with_replaced_programs(look)) - set(map(look.unit_of, services)))
+        if look.maintenance == "upgrade" and look.facts("systemd"):
+            self._run_script("redis_ha_restart.sh", ["reload"])
+        for name in services:
+            self.terminal.show(f"{self.variables['inventory_hostname']}: restarts {name}")
+            if failure := self._restart_unit(name) if look.facts("systemd") else self._restart_service(name):
+                return {"failed": True, "msg": failure}
+        return {"changed": bool(services), "must_restart_in": look.has_default_services and self.start["began_s"]}
+
+    def _restart_unit(self, name: str) -> str:
+        def call(action: str) -> str:
+            answer = self._run_script("redis_ha_restart.sh", [action, name])
+            return str(answer.get("stdout", f"failed {' '.join(str(answer.get('msg')).split())}"))
+
+        return restart_unit(name, self.options["timeout"], call, self.terminal.show, time.monotonic)
+
+    def _restart_service(self, name: str) -> str:
+        result = self.run_action("ansible.legacy.service", {"name": name, "state": "restarted"})
+        return failure_of(result) if result.get("failed") else ""
+
+    def run_action(self, name: str, arguments: Mapping[str, Any], **attributes: Any) -> dict[str, Any]:
+        """Run another action plugin in place of this task, and return its result even if it fails."""
+        task = self._task.copy()
+        task.action, task.args = name, dict(arguments)
+        action = self._shared_loader_obj.action_loader.get(
+            name,
+            task=task,
+            connection=self._connection,
+            play_context=self._play_context,
+            loader=self._loader,
+            templar=self._templar,
+            shared_loader_obj=self._shared_loader_obj,
+        )
+        vars(action).update(attributes)
+        try:
+            return dict(action.run(task_vars=self.variables))
+        except AnsibleError as error:
+            return {"failed": True, "msg": str(error)}
+        finally:
+            action.cleanup()
+
+    def _ask_host(self, settings: Mapping[str, Any]) -> dict[str, Any]:
+        servers = {"servers": self.value_of("__rolling_servers")}
+        return {**servers, **self._run_script("redis_ha_look.sh", questions(parse(Look, {**settings, **servers})))}
+
+    def _lists(self, maintenance: str) -> dict[str, Any]:
+        """Return the services and packages of a maintenance. Raise :class:`OptionError` if a template fails."""
+        lists = {
+            name: listed(self._own.value(f"rolling_{name}")) for name in _LISTS_BY_MAINTENANCE.get(maintenance, ())
+        }
+        if self._own.all["rolling_services"] == own_templates()["rolling_services"]:
+            return {**lists, "services": DEFAULT_SERVICES, "has_default_services": True}
+        return lists
 
     def _settings(self) -> dict[str, Any]:
         try:
@@ -54,8 +131,7 @@ class OwnHostAction(WindowAction):
         maintenance, has_before_tasks = options["maintenance_tasks"], bool(options["before_tasks"])
         found: dict[str, Any] = _task_file_faults(options, self.variables["ansible_search_path"])
         try:
-            for name in _LISTS_BY_MAINTENANCE.get(maintenance, ()):
-                found[name] = list(listed(self._own.value(f"rolling_{name}")))
+            found |= self._lists(maintenance)
         except OptionError as error:
             # The user's first tasks may gather the facts that a template needs, and an upgrade gathers one.
             if not has_before_tasks:

@@ -102,13 +102,18 @@ class MoveFormatter:
 
 
 class DrainFormatter:
-    """Formats one terminal line for each finished switchover while the masters are moved off a host."""
+    """Formats one terminal line for each finished switchover while the masters are moved off a host.
 
-    def __init__(self) -> None:
-        self.step = ""
+    ``record`` gets the result of each switchover before its line is printed.
+    """
+
+    def __init__(self, record: Callable[[Mapping[str, Any]], None] | None = None) -> None:
+        self.step, self._record = "", record
 
     def line(self, entry: Mapping[str, Any]) -> str:
         """Format the progress line for one finished switchover. Any remedy is printed at the end of the drain."""
+        if self._record:
+            self._record(entry["master"])
         self.step = f"{entry['count']} of {entry['of']}"
         return escaped(
             f"{entry['at_ms'] / 1000:9.3f} s  {self.step:<10}  {master_lines(read_move(entry['master']))[0]}"

@@ -259,6 +259,9 @@ def role_defaults(role: str) -> dict[str, Any]:
             found[f"{role}_{option}"] = _shared_default_template(option, rules)
         elif not rules.get("required"):
             found[f"{role}_{option}"] = rules["default"]
+    if role == "rolling":
+        # As a template, the default can be told from the same list that a user has set.
+        found["rolling_services"] = f"{{{{ {found['rolling_services']} }}}}"
     return found
 
 

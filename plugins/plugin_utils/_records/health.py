@@ -53,6 +53,8 @@ class NodeRow:
     aof_last_rewrite_status: str = ""
     uptime_s: int = 0
     full_resyncs: int = 0
+    build_id: str = ""
+    rdb_last_save_status: str = ""
 
 
 @dataclass(frozen=True)
@@ -64,6 +66,10 @@ class SentinelRow:
     quorum: int
     down_after_ms: int
     sentinels: tuple[object, ...]
+    process_run_id: str
+    process_id: int
+    version: str
+    build_id: str
 
 
 @dataclass(frozen=True)

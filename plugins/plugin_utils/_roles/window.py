@@ -19,6 +19,8 @@ from .._common.text import clean
 from .._records.move import Move, by_cause, cost, failure_texts, loss_warning, read_move, read_moves, shared_notes
 from .._records.parser import parse
 from .._terminal.moves import master_lines
+from .rolling import servers
+from .rolling.servers import Outcome
 
 TOUCHED = ("done", "stopped")
 NO_MESSAGE = "The task failed without a message."
@@ -55,6 +57,8 @@ class Window:
     hosts: tuple[str, ...] = ()
     done: tuple[str, ...] = ()
     visits: tuple[Result, ...] = ()
+    servers: tuple[Outcome, ...] = ()
+    has_unsaved_roles: bool = False
 
 
 @dataclass(frozen=True)
@@ -122,6 +126,8 @@ def read_window(description: Result, master_name: str = "", check_mode: bool = F
         hosts=tuple(state.get("hosts") or ()),
         done=tuple(state.get("done") or ()),
         visits=tuple(state.get("visits") or ()),
+        servers=tuple(parse(Outcome, row) for row in state.get("servers") or ()),
+        has_unsaved_roles=bool(state.get("has_unsaved_roles")),
     )
 
 
@@ -176,14 +182,17 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
     own = [*window.recorded, *concerned(window.moves)]
     moves = (*earlier, *own)
     second_masters = _second_masters(window)
+    # Writes may have been lost of which no switchover knows: in a maintenance that has failed, or on a second master
+    # that Sentinel has demoted before the run saw it.
+    has_other_risks = bool(second_masters or window.has_unsaved_roles or (window.failure and _hosts(window)))
     sentences = (
         second_masters,
         loss_warning(move.name for move in moves if move.may_have_lost),
         _reason(window) if _was_turned_down(window, own) else window.planned_loss,
         window.summary or _hosts(window),
         _count(moves, window) if moves or not window.failure or window.is_open_ended else _reason(window),
-        # The maintenance of a host that has failed may have cost writes, of which no switchover knows.
-        *cost(moves, window.is_open_ended or bool(second_masters or (window.failure and _hosts(window)))),
+        *cost(moves, window.is_open_ended or has_other_risks),
+        *servers.sentences(window.servers, window.done),
         window.postscript,
         *(f"Note: {note.removesuffix('.')}." for note in window.notes),
     )

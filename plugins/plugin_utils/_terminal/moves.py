@@ -23,6 +23,11 @@ from .clients import arrival_line, client_lines
 
 # ---- one switchover --------------------------------------------------------------------------------------------------
 
+_AFTER_A_POSSIBLE_LOSS = (
+    "Check that the new master has the last writes of your application before the switchover, and repeat any that it "
+    "lacks (docs/runbooks/run-failed.md#if-a-loss-is-possible)."
+)
+
 
 def failover_lines(result: Switchover, master_name: str, headline: str = "", is_brief: bool = False) -> list[str]:
     """Return the summary of a switchover for the terminal: the headline, then one labelled line for each fact.
@@ -138,7 +143,8 @@ def master_lines(master: Move, action: str = "") -> list[str]:
         return [f"{master.name}  {master.old_master} -> {master.planned_master or other}"]
     moved = master.outcome == "switched" and f"{way}  {_write_pause_and_loss_text(master)}"
     lines = [moved or f"{master.name}  {master.outcome.upper()}  {master.problem}"]
-    parts = steps_of(f"What to do: {master.remedy}", master.remedy_commands) if master.remedy else []
+    remedy = master.remedy or _AFTER_A_POSSIBLE_LOSS * bool(moved and not master.lossless)
+    parts = steps_of(f"What to do: {remedy}", master.remedy_commands) if remedy else []
     return lines + [f"{'    ' if is_command else '  '}{part}" for part, is_command in parts]
 
 

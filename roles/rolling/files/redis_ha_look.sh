@@ -3,27 +3,63 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 # Tells what a host has of the things that its maintenance needs, in lines of the form "WORD VALUE". It changes nothing.
-#     sh -s -- [service NAME | package NAME]... <redis_ha_look.sh
+#     sh -s -- [servers "PID..." | service NAME | package NAME]... <redis_ha_look.sh
 export LC_ALL=C
+
+# If a server runs in a container, the PID that it reports may be another process on the host.
+is_server() { head -c 200 "/proc/$1/cmdline" 2>/dev/null | tr '\0' ' ' | cut -d' ' -f1 | grep -qE 'redis|valkey'; }
+property() { printf '%s\n' "$unit" | sed -n "s/^$1=//p"; }
+dpkg_status() { dpkg-query -W -f '${Status}' -- "$1" 2>/dev/null; }
 
 # Like Ansible's module service, it accepts a unit of systemd or an init script. A masked unit cannot be restarted.
 ask_service() {
-    unit=$(systemctl show -p LoadState -p ActiveState -p UnitFileState -- "$1" 2>/dev/null || true)
-    case $unit in *LoadState=*) echo "systemd yes" ;; esac
-    case $unit in
-        *LoadState=masked*) return ;;
-        *LoadState=not-found*) [ -e "/etc/init.d/$1" ] || return 0 ;;
-        *LoadState=*) ;;
-        *) [ -e "/etc/init.d/${1%.service}" ] || [ -e "/etc/init/$1.conf" ] || [ -e "/etc/service/$1" ] || return 0 ;;
+    unit=$(systemctl show -p Id,LoadState,ActiveState,SubState,UnitFileState,MainPID,SourcePath -- "$1" 2>/dev/null)
+    case $(property LoadState) in
+        '') [ -e "/etc/init.d/${1%.service}" ] || [ -e "/etc/init/$1.conf" ] || [ -e "/etc/service/$1" ] || return ;;
+        masked) echo "systemd yes" && return ;;
+        not-found) echo "systemd yes" && [ -e "/etc/init.d/$1" ] || return ;;
+        *) echo "systemd yes" ;;
     esac
+    # A removed package leaves its init script, which does nothing.
+    case "$(property SourcePath) $(dpkg_status "${1%.service}")" in /etc/init.d/*config-files) return ;; esac
     echo "service $1"
-    case $unit in *ActiveState=inactive*) echo "stopped $1" ;; esac
-    case $unit in *UnitFileState=disabled*) echo "disabled $1" ;; esac
+    echo "unit $1 $(property Id | sed 's/\.service$//')"
+    case $(property ActiveState)/$(property SubState) in inactive/* | failed/* | */auto-restart*) echo "stopped $1" ;; esac
+    case $(property UnitFileState) in disabled | transient) echo "disabled $1" ;; esac
+    main=$(property MainPID)
+    is_server "$main" || return
+    echo "server $1"
+    case $(readlink "/proc/$main/exe") in *' (deleted)') echo "replaced $1" ;; esac
+}
+
+# Whether a unit runs nothing but the given servers, and the children with which they save their data.
+runs_only() {
+    grep -lsF "/$1.service" /proc/[0-9]*/cgroup | while read -r cgroup; do
+        process=${cgroup%/cgroup}
+        parent=$(awk '/^PPid:/ { print $2 }' "$process/status" 2>/dev/null) || continue
+        case " $2 " in
+            *" ${process#/proc/} "*) ;;
+            *" $parent "*) [ "$(readlink "$process/exe")" = "$(readlink "/proc/$parent/exe")" ] || exit 1 ;;
+            *) exit 1 ;;
+        esac
+    done
+}
+
+# "within" names the unit in which a server runs. It is the server's "own" if a restart of it stops nothing else.
+ask_servers() {
+    for pid in $1; do
+        is_server "$pid" || continue
+        name=$(sed -n 's|^[0-9]*:\(name=systemd\)\{0,1\}:.*/\([^/]*\)\.service\(/.*\)\{0,1\}$|\2|p' "/proc/$pid/cgroup" | head -n 1)
+        [ -n "$name" ] && [ "$(systemctl show -p LoadState -- "$name.service" 2>/dev/null)" = LoadState=loaded ] || continue
+        echo "within $pid $name"
+        ask_service "$name"
+        case " $1 " in *" $main "*) runs_only "$name" "$1" && echo "own $pid $name" ;; esac
+    done
 }
 
 ask_package() {
     if [ -s /var/lib/dpkg/status ]; then
-        case $(dpkg-query -W -f '${Status}' -- "$1" 2>/dev/null) in
+        case $(dpkg_status "$1") in
             hold*) echo "held $1" ;;
             *' installed') ;;
             *) if apt-cache show -- "$1" >/dev/null 2>&1; then echo "no_package $1"; else echo "unlisted $1"; fi ;;
@@ -36,6 +72,7 @@ ask_package() {
 for address in $(hostname -I 2>/dev/null); do echo "address $address"; done
 if (: </dev/tty) 2>/dev/null; then echo "tty yes"; fi
 while [ $# -ge 2 ]; do
-    case $1 in service) ask_service "$2" ;; package) ask_package "$2" ;; esac
+    main=
+    case $1 in servers) ask_servers "$2" ;; service) ask_service "$2" ;; package) ask_package "$2" ;; esac
     shift 2
 done

@@ -13,6 +13,7 @@ export LC_ALL=C
 ROLE='replicaof|slaveof' PRIORITY='(replica|slave)-priority' FENCE='min-(replicas|slaves)-(to-write|max-lag)'
 CORDON=2000000000 MARKER=1000000000 # See module_utils/_state/markers.py.
 MOVE_S=30
+LENT='# redis_ha: the role for one restart.'
 
 lines() { grep -aiE "^[[:space:]]*($1)[[:space:]]" "$2" || [ $? = 1 ]; }
 value() { lines "$1" "$2" | tr -d "\r\"'" | awk '{ last = $2 } END { print last }'; }
@@ -31,11 +32,24 @@ is_reachable() {
         { [ "$(id -u)" = 0 ] || [ "$(id -u)" = "$(stat -L -c %u "$file")" ]; } && [ -z "$(lines 'sentinel[[:space:]]+monitor' "$file")" ]
 }
 
-# Whether the node may not replace its file: its user cannot write to the folder, or it sees a read-only or single mount.
+# Whether the permissions of the file's folder let the node's user and groups write to it.
+may_write() {
+    awk -v folder="$(stat -L -c '%u %g %A' "${file%/*}/")" '
+        BEGIN { split(folder, it); at = 9 }
+        /^Uid:/ { user = $3 }
+        /^(Gid|Groups):/ { for (i = 2; i <= NF; i++) if ($i == it[2]) at = 6 }
+        END { exit user && substr(it[3], user == it[1] ? 3 : at, 1) != "w" }' "/proc/$pid/status"
+}
+
+# Whether the node may not replace its file: it cannot write to the folder, or it sees a read-only or single mount.
 is_read_only() {
-    user=$(awk '/^Uid:/ { print $3 }' "/proc/$pid/status" 2>/dev/null) seen=/proc/$pid/root${file%/*}/
-    { [ "${user:-0}" != 0 ] && [ -z "$(find "${file%/*}/" -prune \( -user "$user" -perm -200 -o -perm -020 -o -perm -002 \))" ]; } ||
-        { [ -d "$seen" ] && [ ! -w "$seen" ]; } || grep -qsF " $file " "/proc/$pid/mountinfo"
+    seen=/proc/$pid/root${file%/*}/
+    ! may_write || { [ -d "$seen" ] && [ ! -w "$seen" ]; } || grep -qsF " $file " "/proc/$pid/mountinfo"
+}
+
+# Whether we can write a role into a file that the node only reads.
+is_lendable() {
+    [ -w "$file" ] && [ ! -L "$file" ] && ! grep -qsF " $file " /proc/self/mountinfo && cmp -s "$file" "/proc/$pid/root$file"
 }
 
 # The settings on standard input in one spelling, without those that a move or a cordon changes.
@@ -65,6 +79,7 @@ overridden() {
 look() {
     if is_here && is_read_only; then echo "read_only $file"; fi
     is_reachable || { echo "unreachable $file" && return; }
+    if is_read_only && is_lendable; then echo "lendable $file"; fi
     if [ -e "$copy" ] || [ -e "$earlier" ]; then echo "copied $file"; fi
     if is_copy_current; then kept=$copy; else kept=$file; fi
     echo "kept $({ settings <"$kept" && included "$kept"; } | cksum | cut -d' ' -f1) $file"
@@ -102,12 +117,23 @@ restore() {
     if { lines "$FENCE" "$new" && lines "$FENCE" "$file"; } | grep -qE '[0-9]{10}'; then set_lines "$FENCE" "$(lines "$FENCE" "$file")"; fi
 }
 
+# A node could never change a role in a read-only file again, and in the end no file would name a master. So such a file
+# gets two further lines, which the next put_back takes out.
+write_role() {
+    if is_rewritten || ! is_read_only; then
+        set_lines "$ROLE" "replicaof $master"
+    elif is_lendable && [ "$(lines "$ROLE" "$new" | tail -n 1)" != "replicaof $master" ]; then
+        [ -z "$(tail -c 1 "$new")" ] || echo >>"$new"
+        printf '%s\n' "$LENT Delete this line and the next once the node is a replica." "REPLICAOF $master" >>"$new"
+    fi
+}
+
 put_back() {
     rm -f "$new"
     if [ -e "$copy" ]; then
         if is_rewritten; then restore; else cp -aL "$file" "$new"; fi
-        # A node could never change a role in a read-only file again, and in the end no file would name a master.
-        if [ -n "$master" ] && { is_rewritten || ! is_read_only; }; then set_lines "$ROLE" "replicaof $master"; fi
+        if grep -aq "^$LENT" "$new"; then sed -i "/^$LENT/{N;/\\nREPLICAOF /d;}" "$new"; fi
+        if [ -n "$master" ]; then write_role; fi
         if ! cmp -s "$new" "$file"; then sync "$new"; mv -f "$new" "$file"; echo "written $file"; fi
         rm -f "$copy" "$new"
     fi

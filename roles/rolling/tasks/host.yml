@@ -81,14 +81,14 @@
         __rolling_stage: after
       when: __rolling_options.after_tasks | length > 0
 
-    - name: Check that the host's replicas can take over
+    - name: Note which servers were restarted, and check that the replicas can take over
       redis_ha.sentinel.rolling_steps:
-        steps: [check_takeover, copy_to_uncordon]
+        steps: [prove, check_takeover, copy_to_uncordon]
       <<: *once_for_the_batch
 
-    - name: Lift the cordon, if the run has set one
+    - name: Lift the run's cordon, and take its role out of a read-only redis.conf
       ansible.builtin.include_tasks: redis_ha_uncordon.yml
-      when: __rolling_visit.owns_cordon
+      when: __rolling_visit.has_cleanup
 
     - name: Record the host as done
       redis_ha.sentinel.rolling_steps:

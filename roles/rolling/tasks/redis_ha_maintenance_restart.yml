@@ -5,11 +5,10 @@
 - name: Maintain the host with a restart
   block:
     - name: Restart the services
-      ansible.builtin.service:
-        name: "{{ item }}"
-        state: restarted
+      redis_ha.sentinel.rolling_steps:
+        steps: [restart]
       become: true
-      loop: "{{ rolling_services | redis_ha.sentinel.name_list | reject('in', __rolling_plan.skipped_services[inventory_hostname] | default([])) | list }}"
+      register: __rolling_restart
   rescue:
     - name: Save the error
       ansible.builtin.import_tasks: redis_ha_task_failure.yml

@@ -15,16 +15,24 @@
       become: true
       when: ansible_facts.pkg_mgr == 'apt'
 
+    # The packages of Redis and Valkey would restart their services, and wait for ever for a node that cannot stop.
+    # SYSTEMD_OFFLINE makes systemctl ignore them. Unlike a policy-rc.d, it leaves nothing behind if the run is killed.
     - name: Install the new version
       ansible.builtin.package:
-        name: "{{ rolling_packages | redis_ha.sentinel.name_list }}"
+        name: "{{ item.names }}"
         # An upgrade wants the latest version. The repositories of the host decide which one that is.
         state: latest # noqa: package-latest
       become: true
+      environment: "{{ item.environment }}"
+      loop: "{{ (rolling_packages | redis_ha.sentinel.decide('rolling_packages')).installs }}"
+      loop_control:
+        label: "{{ item.names | join(', ') }}"
 
-    # Some packages restart the server themselves. Others leave the old program running.
     - name: Restart the services
-      ansible.builtin.import_tasks: redis_ha_maintenance_restart.yml
+      redis_ha.sentinel.rolling_steps:
+        steps: [restart]
+      become: true
+      register: __rolling_restart
   rescue:
     - name: Save the error
       ansible.builtin.import_tasks: redis_ha_task_failure.yml

@@ -7,7 +7,7 @@
   vars:
     __rolling_action: copy
 
-- name: Lift the cordon of the host
+- name: Lift any cordon that the run has set
   redis_ha.sentinel.rolling_steps:
     steps: [uncordon, put_back]
   throttle: 1

@@ -34,6 +34,7 @@ __rolling_asked:
   now: "{{ __rolling_now }}"
   not_after: "{{ __rolling_options.not_after }}"
   cordon: "{{ __rolling_options.cordon }}"
+  rewrite_config: "{{ __rolling_options.rewrite_config }}"
   resume: "{{ __rolling_options.resume }}"
   resume_with_new_hosts: "{{ __rolling_options.resume_with_new_hosts }}"
   state_path: "{{ __rolling_path }}"
@@ -48,6 +49,7 @@ __rolling_looks:
   answers: "{{ __rolling_answers }}"
 # The plan, as the hosts read it.
 __rolling_plan: "{{ hostvars[__rolling_start.planner | default(inventory_hostname)].rolling_plan | default({}) }}"
+__rolling_servers: "{{ __rolling_plan.servers[inventory_hostname] }}"
 
 # The calls of redis_ha_pending_edits.sh that the last step has asked for.
 __rolling_calls: "{{ __rolling_visit.calls | default([]) }}"
@@ -66,6 +68,7 @@ __rolling_batch:
   began_at: "{{ __rolling_now }}"
   not_after: "{{ __rolling_of_the_run.not_after }}"
   edits: "{{ __rolling_plan.edits }}"
+  disabled: "{{ __rolling_plan.disabled }}"
   blocked_before: "{{ __rolling_plan.blocked_before }}"
 __rolling_maintenance_file: >-
   {{ __rolling_hooks.files.maintenance_tasks if __rolling_options.maintenance_tasks in ['restart', 'reboot', 'upgrade'] else 'redis_ha_hook.yml' }}

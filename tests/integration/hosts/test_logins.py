@@ -124,3 +124,13 @@ def test_login_that_ends_on_the_masters_machine_is_refused_unless_the_tasks_are_
     own = {**RESTART_OF_B, "rolling_maintenance_tasks": task_file(site, "cloud.yml", {"debug": {}})}
     run = site.run(ROLLING, own, inventory=inventory)
     assert (run.succeeded, "login ends on the machine of the master" in plan_of(run)) == (True, True), run.stdout
+
+
+def test_restart_runs_if_the_users_first_tasks_install_the_missing_service(site):
+    unit = {"dest": "/etc/systemd/system/exporter.service", "content": "[Service]\nExecStart=/bin/sleep 900\n"}
+    install = task_file(site, "install.yml", {"copy": unit, "become": True})
+    given = {**RESTART_OF_B, "rolling_services": "redis-server,redis-sentinel,exporter"}
+    refused = site.run(ROLLING, given, check=True)
+    run = site.run(ROLLING, {**given, "rolling_before_tasks": install})
+    assert "there is no service exporter to restart" in refused.message
+    assert (run.succeeded, site.b.run("systemctl is-active exporter").strip()) == (True, "active"), run.stdout

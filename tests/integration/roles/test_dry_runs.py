@@ -85,7 +85,7 @@ def report(run: PlaybookRun) -> str:
 
 def test_restart_refuses_what_is_sure_to_fail_and_runs_once_that_is_corrected(site: Site) -> None:
     hosts = {
-        "redis-2": site.having("valkey-server"),
+        "redis-2": f"{site.having('valkey-server')} rolling_services=redis-server",
         "redis-3": f"rolling_after_tasks={site.file('site.yml', PLAYBOOK)}",
         "redis-4": site.having("redis-sentinel"),
         "redis-5": NO_SSH,
@@ -93,7 +93,7 @@ def test_restart_refuses_what_is_sure_to_fail_and_runs_once_that_is_corrected(si
     refused = site.roll("restart", hosts)
     assert refused.message.replace("Task failed: ", "") == (
         "On redis-2, there is no service redis-server to restart. "
-        "Set rolling_services to the services of that host, which has valkey-server. "
+        "Set rolling_services to the services of that host, which runs valkey-server. "
         f"On redis-3, rolling_after_tasks: {site.folder}/site.yml is a playbook. "
         "Name a file that has only the list of its tasks. "
         "On redis-5, restart needs the host, but Ansible cannot log in "
@@ -103,7 +103,7 @@ def test_restart_refuses_what_is_sure_to_fail_and_runs_once_that_is_corrected(si
     )
     assert (site.restarter.restarted, (site.folder / "state.json").exists()) == ([], False)
 
-    hosts["redis-2"] += " rolling_services=valkey-server"
+    hosts["redis-2"] = hosts["redis-2"].replace("=redis-server", "=valkey-server")
     run = site.roll("restart", hosts, rolling_hosts="redis-2,redis-4")
     assert run.succeeded, run.stdout
     assert (site.restarter.restarted, "Warning" in run.stdout) == (["127.0.0.2", "127.0.0.4"], False)
@@ -119,14 +119,6 @@ def test_tasks_that_need_no_login_run_with_warnings_despite_broken_files_that_ar
     plan = "\n".join(run.result("Show the order of the hosts")["msg"])
     for said in ("tasks may fail: ", "broken.yml is a playbook", "your tasks may need the host, but Ansible cannot"):
         assert (said in plan, said in report(run)) == (True, True), said
-
-
-def test_restart_runs_if_the_users_first_tasks_install_the_missing_service(site: Site) -> None:
-    without, with_it = (shell_with_services(site.folder, name) for name in ("none", "redis-sentinel"))
-    install = site.file("install.yml", json.dumps([{"command": f"cp {with_it} {without}", "delegate_to": "localhost"}]))
-    given = {"rolling_hosts": "redis-6", "rolling_services": "redis-sentinel", "rolling_before_tasks": install}
-    run = site.roll("restart", {"redis-6": site.having("none")}, **given)
-    assert (run.succeeded, site.restarter.restarted) == (True, ["127.0.0.6"]), run.stdout
 
 
 @pytest.mark.ci

@@ -433,8 +433,8 @@ def test_each_step_is_shown_once_where_it_happens(workspace: Workspace, tmp_path
         "Hook maintenance",
         "Wait until every server is back, and run the post-check",
         "Hook after",
-        "Check that the host's replicas can take over",
-        "Lift the cordon of the host",
+        "Note which servers were restarted, and check that the replicas can take over",
+        "Lift any cordon that the run has set",
         "Record the host as done",
     )
     assert tuple(re.findall(rf"^TASK \[.* : ({'|'.join(steps)})\]", run.stdout, re.MULTILINE)) == steps

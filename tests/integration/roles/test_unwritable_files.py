@@ -62,6 +62,7 @@ def test_printed_failback_keeps_config_rewrite_when_some_configs_are_writable(de
 
 @pytest.mark.parametrize("is_remedied", [False, True], ids=["read-only", "made writable, as the warning says"])
 def test_rolling_maintenance_on_read_only_files_warns_and_loses_no_write(is_remedied, workspace, tmp_path):
+    """With rewrite_config=false, the run does not write a role into such a file either."""
     with (
         Deployment(host=("127.0.0.1", "127.0.0.2", "127.0.0.3"), down_after_ms=20_000) as three,
         read_only_files(three, LAYOUTS[0]),
@@ -75,6 +76,7 @@ def test_rolling_maintenance_on_read_only_files_warns_and_loses_no_write(is_reme
             allow_rewrite(node)
         inventory, environment = managed_inventory(tmp_path, three, restarter.url)
         given = {"sentinels": three.sentinel_addresses, "rolling_maintenance_tasks": "restart"}
+        given["rewrite_config"] = is_remedied
         run = workspace.run(
             "redis_ha.sentinel.rolling_maintenance",
             given,
@@ -84,6 +86,7 @@ def test_rolling_maintenance_on_read_only_files_warns_and_loses_no_write(is_reme
         )
         assert run.succeeded, run.stdout
         assert ("may restart as a second master" in run.stdout.partition("hosts are done")[0]) is not is_remedied
+        assert ("No acknowledged write was lost." in run.stdout) is is_remedied
         assert (restarter.started_with[old] is not None) is is_remedied, "it came back as a replica"
         assert [node.command("ROLE")[0] for node in three.nodes()].count("master") == 1
         assert is_remedied or {node: node.config_path.read_text() for node in three.nodes()} == files

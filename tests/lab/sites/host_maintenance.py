@@ -41,27 +41,38 @@ if module.params["name"] == services[0]:
         module.fail_json(msg="redis-server does not start: %d" % answer.status)
 module.exit_json(changed=True)
 """
+# Keeps the role away from this machine's own systemd. What depends on real units is tested on real hosts.
 _SYSTEMCTL = """#!/bin/sh
 for name; do :; done
-case " $LAB_SERVICES " in
-    *" $name "*) printf 'LoadState=loaded\\nActiveState=active\\nUnitFileState=enabled\\n' ;;
-    *) printf 'LoadState=not-found\\nActiveState=inactive\\nUnitFileState=\\n' && [ "$1" = show ] ;;
+services=${{LAB_SERVICES:-redis-server redis-sentinel}}
+case " $services " in
+    *" $name "*) [ "$1" != show ] || printf 'LoadState=loaded\\nActiveState=active\\nUnitFileState=enabled\\n' ;;
+    *) printf 'LoadState=not-found\\nActiveState=inactive\\nUnitFileState=\\n' && [ "$1" = show ] || exit ;;
 esac
+if [ "$1 $name" = "restart ${{services%% *}}" ]; then
+    {python} -c 'import http.client, sys
+connection = http.client.HTTPConnection(sys.argv[1])
+connection.request("GET", "/" + sys.argv[2])
+sys.exit(None if connection.getresponse().status == 200 else "it does not start")' "$LAB_RESTARTER" "$LAB_HOST"
+fi
 """
+
+
+def _path_with_systemctl(folder: Path) -> str:
+    """Write the stand-in for `systemctl` below a folder, and return the assignment that puts it first in `PATH`."""
+    systemctl = folder / "programs/systemctl"
+    systemctl.parent.mkdir(exist_ok=True)
+    systemctl.write_text(_SYSTEMCTL.format(python=shlex.quote(PYTHON)))
+    systemctl.chmod(0o755)
+    return f'PATH={shlex.quote(str(systemctl.parent))}:"$PATH"'
 
 
 def shell_with_services(folder: Path, *services: str) -> Path:
     """Return an `ansible_shell_executable` for a host that has these services. A stand-in for `systemctl` tells of them."""
-    programs = folder / "programs"
-    programs.mkdir(exist_ok=True)
-    shell = programs / "-".join(("sh", *services))
-    variables = f'PATH={shlex.quote(str(programs))}:"$PATH" LAB_SERVICES="{" ".join(services)}"'
-    for path, text in {
-        programs / "systemctl": _SYSTEMCTL,
-        shell: f'#!/bin/sh\n{variables} exec /bin/sh "$@"\n',
-    }.items():
-        path.write_text(text)
-        path.chmod(0o755)
+    variables = f'{_path_with_systemctl(folder)} LAB_SERVICES="{" ".join(services)}"'
+    shell = folder / "programs" / "-".join(("sh", *services))
+    shell.write_text(f'#!/bin/sh\n{variables} exec /bin/sh "$@"\n')
+    shell.chmod(0o755)
     return shell
 
 
@@ -80,7 +91,7 @@ def fake_service_managers(folder: Path, restarter: str, hosts: Sequence[str]) ->
         (folder / f"{name}.py").write_text(_MANAGER)
     pythons = {host: folder / f"python-on-{host}" for host in hosts}
     for host, python in pythons.items():
-        where = f"LAB_HOST={host} LAB_RESTARTER={restarter.removeprefix('http://')}"
+        where = f"{_path_with_systemctl(folder)} LAB_HOST={host} LAB_RESTARTER={restarter.removeprefix('http://')}"
         python.write_text(f'#!/bin/sh\n{where} exec {shlex.quote(PYTHON)} "$@"\n')
         python.chmod(0o755)
     return pythons

@@ -19,6 +19,7 @@ from typing import Any
 from ....module_utils._model.abridged import abridged
 from ..._common.results import NOT_KNOWN_WHY
 from ..._records.parser import Message
+from .look import facts
 from .order import MasterGroup, Node
 
 
@@ -50,7 +51,7 @@ class Answer:
 
     def files(self, word: str) -> list[str]:
         """Return the paths that the script printed as ``WORD PATH``, for a ``word`` such as ``copied``."""
-        return [line.partition(" ")[2] for line in self.stdout.splitlines() if line.startswith(f"{word} ")]
+        return facts(self.stdout, word)
 
     def pairs(self, word: str) -> list[tuple[str, str]]:
         """Return (value, path) from each output line ``WORD VALUE PATH`` of the script that begins with ``word``.
@@ -80,7 +81,7 @@ def calls(
         if node.host in hosts and node.config_file:
             host, _colon, port = node.follows.rpartition(":")
             master = f"{host.strip('[]')} {port}" if host and node.host in with_role else ""
-            words.setdefault(node.host, [action]).extend([node.config_file, str(node.process_id), master])
+            words.setdefault(node.host, [action]).extend([node.config_file, str(node.process.pid), master])
     return [
         {"host": host, "action": action, "arguments": shlex.join(them), "files": abridged(them[1::3])}
         for host, them in words.items()
@@ -96,26 +97,36 @@ def checksums(answers: Iterable[Answer]) -> dict[str, str]:
     return {f"{answer.item.host}:{file}": checksum for answer in answers for checksum, file in answer.pairs("kept")}
 
 
-def survey(answers: Sequence[Answer], hosts: Sequence[str]) -> tuple[dict[str, Any], list[str]]:
+def survey(answers: Sequence[Answer], hosts: Sequence[str], writes_roles: bool) -> tuple[dict[str, Any], list[str]]:
     """Work out on which ``hosts`` edits of redis.conf can be protected from CONFIG REWRITE.
 
-    ``answers`` are the results of inspecting the files with the script. Return a dictionary with those ``hosts``
-    and ``are_copied`` (whether a killed run has left backups), and the lines to print in the plan.
+    ``answers`` are the results of inspecting the files with the script. Return a dictionary with those ``hosts``,
+    ``are_copied`` (whether a killed run has left backups) and the hosts on which a read-only file is ``lent`` a role
+    for the restart. Also return the lines to print in the plan.
     """
     out_of_reach = {answer.item.host for answer in answers if answer.failure or not answer.pairs("kept")}
     return {
         "hosts": [host for host in hosts if out_of_reach.isdisjoint((host, ""))],
         "are_copied": any(answer.files("copied") for answer in answers),
-    }, [f"{answer.where}: {line}" for answer in answers for line in _findings(answer)]
+        "lent": [answer.item.host for answer in answers if answer.files("lendable")],
+    }, [f"{answer.where}: {line}" for answer in answers for line in _findings(answer, writes_roles)]
 
 
-def _findings(answer: Answer) -> Iterator[str]:
+def _without_role(answer: Answer, writes_roles: bool) -> list[str]:
+    """Return the files into which neither the node nor the run writes the node's role."""
+    return [file for file in answer.files("read_only") if not (writes_roles and file in answer.files("lendable"))]
+
+
+def _findings(answer: Answer, writes_roles: bool) -> Iterator[str]:
     read_only = answer.files("read_only")
     kept = [file for _checksum, file in answer.pairs("kept")]
     if writable := [file for file in kept if file not in read_only]:
         yield f"keeps any pending edits of {', '.join(writable)}"
-    if read_only:
-        yield f"the server may not replace {', '.join(read_only)}, so it restarts with the role that is written there"
+    unsaved = _without_role(answer, writes_roles)
+    if lent := [file for file in read_only if file not in unsaved]:
+        yield f"the server may not replace {', '.join(lent)}, so the run writes its role there until the host is done"
+    if unsaved:
+        yield f"the server may not replace {', '.join(unsaved)}, so it restarts with the role that is written there"
     for file in kept:
         if names := [name for name, where in answer.pairs("overridden") if where == file]:
             yield (
@@ -129,11 +140,13 @@ def _findings(answer: Answer) -> Iterator[str]:
         yield f"cannot keep pending edits of its configuration, so a switchover may erase them: {why}"
 
 
-def unsaved_role_warnings(groups: Iterable[MasterGroup], answers: Iterable[Answer], hosts: Sequence[str]) -> list[str]:
-    """Warn if a node on one of ``hosts`` has no configuration file, or one that it may not replace."""
-    found = {answer.item.host for answer in answers if answer.files("read_only")}
+def unsaved_role_warnings(
+    groups: Iterable[MasterGroup], answers: Iterable[Answer], hosts: Sequence[str], writes_roles: bool
+) -> list[str]:
+    """Warn if a node on one of ``hosts`` has no configuration file, or one that nobody writes its role into."""
+    found = {answer.item.host for answer in answers if _without_role(answer, writes_roles)}
     # A node that does not answer reports neither a file nor a process.
-    found |= {node.host for group in groups for node in group.nodes if node.process_id and not node.config_file}
+    found |= {node.host for group in groups for node in group.nodes if node.process.pid and not node.config_file}
     affected = [host for host in hosts if host in found]
     warning = (
         f"On {abridged(affected)}, a node cannot save its role in a file, so it may restart as a second master."

@@ -8,23 +8,27 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
+from ....module_utils._model.wording import with_verb
 from ..._common.host_match import host_part
 from ..._common.results import Result
 from ..._records.health import Health, Topology
-from ..._records.move import intent
+from ..._records.move import Move, intent
 from ..._records.parser import Message, Names, parse
 from ..._records.switchover import Drain
 from ..._records.task import TaskResult
 from ..window import failure_of, hook_cause
+from . import servers
 from .blocked_replicas import FIT_REPLICAS, judge_batch, read_blockers
 from .moves import finishing_drains, with_results
 from .order import (
     MasterGroup,
+    Node,
     RefusalError,
+    Sentinel,
     expected,
     read_groups,
     shared_machine_obstacles,
@@ -58,6 +62,9 @@ class Batch:
             backups.
         edits_failure: Why backing up or restoring redis.conf has failed.
         aof_failure: Why the wait for an append-only file has failed.
+        maintained: The topology after the maintenance and the user's last tasks.
+        must_restart: The hosts on which the role itself has chosen the services to restart.
+        disabled: Host -> the units of its servers that do not start at boot.
         task_failures: The messages of the user's failed tasks, by host and stage.
     """
 
@@ -87,6 +94,9 @@ class Batch:
     takeover_failure: str
     blocked_before: tuple[str, ...]
     uncordon: TaskResult
+    maintained: Topology
+    must_restart: tuple[str, ...]
+    disabled: Mapping[str, tuple[str, ...]]
     task_failures: Mapping[str, Mapping[str, Message]]
 
 
@@ -208,6 +218,7 @@ STAGES = {
 def stop(progress: Batch) -> dict[str, str]:
     """Return ``stage`` and ``msg`` of the first failure in the current hosts' maintenance; both empty if none."""
     planned, undrained = step(progress), _drain_failures(progress.drain)
+    unsettled = progress.wait.failure(final_key="settled")
     found = [
         ("late", too_late(progress.not_after, progress.began_at)),
         ("drain", "; ".join(filter(None, map(_drain_failures, progress.finished)))),
@@ -219,13 +230,39 @@ def stop(progress: Batch) -> dict[str, str]:
         ("drain", undrained and ". ".join(it.rstrip(".") for it in (undrained, *planned["obstacles"]))),
         ("drain" if progress.drain else "look", progress.aof_failure),
         ("maintenance", _task_failures(progress, "maintenance")),
-        ("wait", progress.wait.failure(final_key="settled")),
+        ("wait", unsettled and " ".join([unsettled, *boot_advice(progress)])),
         ("postcheck", _postcheck_failures(progress)),
         ("after", _task_failures(progress, "after")),
+        ("maintenance", _left_running(progress)),
         ("takeover", progress.takeover_failure),
         ("uncordon", progress.uncordon.failure(final_key="nodes")),
     ]
     return next(({"stage": stage, "msg": text} for stage, text in found if text), {"stage": "", "msg": ""})
+
+
+def boot_advice(progress: Batch) -> list[str]:
+    """Return the remedy for each rebooted host with a unit that is not enabled. After a mere start it would fail again."""
+    return [
+        f"If a server does not come back on {host}, run there: systemctl enable --now {' '.join(units)}."
+        for host in progress.batch
+        if (units := progress.disabled.get(host))
+    ]
+
+
+def _servers(progress: Batch, topology: Topology, record: Record) -> list[Node | Sentinel]:
+    return servers.servers_on(
+        read_groups(topology.masters, progress.hosts, record.hosts, progress.shared), progress.batch
+    )
+
+
+def _left_running(progress: Batch) -> str:
+    """Return an error if the services that the role has chosen have not restarted a server; otherwise empty."""
+    if not (progress.must_restart and progress.maintained):
+        return ""
+    outcomes = with_progress(read_record(progress.state), progress).servers
+    left = [it.address for it in outcomes if it.host in progress.must_restart and it.restarted is False]
+    remedy = "Set rolling_services to the services that run the servers, or use your own tasks"
+    return f"{with_verb(left, 'was', 'were')} not restarted, as the run id shows. {remedy}" if left else ""
 
 
 def judge_takeover(progress: Batch, prechecks: list[Health], accept_loss: bool) -> tuple[str, list[str]]:
@@ -271,7 +308,7 @@ def conclude(progress: Batch) -> dict[str, Any]:
     Return the new content of the state file, the hosts done and left, and any failure's stage and message.
     """
     try:
-        record = with_moves(read_record(progress.state), progress)
+        record = with_progress(read_record(progress.state), progress)
     except RefusalError as refusal:
         return {"state": {}, "done": [], "left": [], "stage": "look", "msg": explain(refusal, progress.state_path)}
     where = stop(progress)
@@ -307,8 +344,8 @@ def _with_batch_timing(record: Record, progress: Batch, stage: str) -> Record:
     return replace(record, visits=(*record.visits, visit))
 
 
-def with_moves(record: Record, progress: Batch) -> Record:
-    """Return the maintenance state ``record`` with the switchovers made so far for the current hosts added."""
+def with_progress(record: Record, progress: Batch) -> Record:
+    """Return the maintenance state ``record`` with the switchovers and restarts so far of the current hosts added."""
     run = progress.run
     own = [move for move in record.pending if move == move.with_run_id(run)]
     earlier = [move for move in record.pending if move not in own]
@@ -319,9 +356,17 @@ def with_moves(record: Record, progress: Batch) -> Record:
         f"{run} finished",
         is_later=True,
     )
+    record = replace(record, servers=servers.after(record.servers, _servers(progress, progress.maintained, record)))
     drain = progress.drain
     record = with_results(record, own, drain.masters, run, is_later=False)
     return replace(record, is_drained=True) if drain and not _drain_failures(drain) else record
+
+
+def with_shown_moves(progress: Batch, rows: Sequence[Move]) -> Record:
+    """Return the maintenance state with the switchovers that a drain has reported while it is still running."""
+    record = read_record(progress.state)
+    own = [move for move in record.pending if move == move.with_run_id(progress.run)]
+    return with_results(record, own, rows, progress.run, is_later=False)
 
 
 def _with_batch_started(record: Record, progress: Batch, to_do: Result) -> Record:
@@ -338,6 +383,7 @@ def _with_batch_started(record: Record, progress: Batch, to_do: Result) -> Recor
     return replace(
         record,
         in_hand=progress.batch,
+        servers=servers.before(record.servers, _servers(progress, progress.topology, record), record.in_hand),
         is_drained=to_do["is_down"] or not to_do["touched"],
         pending=tuple(move.with_run_id(run) for move in intents),
     )
@@ -355,7 +401,7 @@ def flow(results: Result) -> dict[str, Any]:
     if not ended["state"]:
         return found
     stored = read_record(progress.state)
-    record = with_moves(stored, progress)
+    record = with_progress(stored, progress)
     return {
         **found,
         "finish": finishing_drains(stored.pending),

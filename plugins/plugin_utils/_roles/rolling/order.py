@@ -17,8 +17,18 @@ from ....module_utils._model.wording import counted, with_verb
 from ..._common.host_match import LookUp, beyond_limit, hosts_of, resolved_hosts
 from ..._common.spelling import misspelt_host
 from ..._common.text import listed
-from ..._records.health import MasterView, NodeRow
+from ..._records.health import MasterView, NodeRow, SentinelRow
 from .machines import Machines
+
+
+@dataclass(frozen=True)
+class Process:
+    """What a server reports about its process. It is all empty for a server that does not answer."""
+
+    pid: int = 0
+    run_id: str = ""
+    version: str = ""
+    build_id: str = ""
 
 
 @dataclass(frozen=True)
@@ -35,7 +45,7 @@ class Node:
     priority: int
     is_cordoned: bool
     config_file: str
-    process_id: int
+    process: Process
     follows: str
     may_be_on: tuple[str, ...] = ()
 
@@ -47,6 +57,7 @@ class Sentinel:
     address: str
     host: str
     is_reachable: bool
+    process: Process
 
 
 @dataclass(frozen=True)
@@ -175,7 +186,7 @@ def _group(name: str, view: MasterView, machines: Machines) -> MasterGroup:
     nodes = tuple(_node(row, host[row.address], machines.aliases(host[row.address], host.values())) for row in own)
     rows = view.sentinels
     host = machines.assign([row.address for row in rows])
-    sentinels = tuple(Sentinel(row.address, host[row.address], not row.error) for row in rows)
+    sentinels = tuple(_sentinel(row, host[row.address]) for row in rows)
     known = max((1 + len(row.sentinels) for row in rows), default=0)
     quorum = max((row.quorum for row in rows), default=0)
     return MasterGroup(name, view.master, nodes, sentinels, max(quorum, known // 2 + 1))
@@ -195,11 +206,16 @@ def with_stopped_sentinels(groups: Sequence[MasterGroup], in_hand: Sequence[str]
     return found
 
 
+def _sentinel(row: SentinelRow, host: str) -> Sentinel:
+    process = Process(row.process_id, row.process_run_id, row.version, row.build_id)
+    return Sentinel(row.address, host, not row.error, process)
+
+
 def _node(row: NodeRow, host: str, may_be_on: tuple[str, ...]) -> Node:
     # A lagging replica is eligible here. The switchover and the wait check its lag against max_lag_bytes.
     is_eligible = row.in_sync or row.state in (Condition.MASTER, Condition.CANNOT_SAVE, Condition.BEHIND)
     priority = 100 if row.replication.priority is None else row.replication.priority
-    server = (row.config_file, row.process_id, row.replication.master)
+    server = (row.config_file, Process(row.process_id, row.run_id, row.version, row.build_id), row.replication.master)
     return Node(row.address, host, is_eligible, priority, row.cordoned, *server, may_be_on)
 
 

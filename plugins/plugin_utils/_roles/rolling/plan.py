@@ -9,7 +9,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import asdict, dataclass, replace
 from typing import Any
 
 from ....module_utils._input import addresses
@@ -23,9 +23,11 @@ from ..._records.parser import Names, parse
 from ..checks import CURED_BY_A_MOVE
 from .blocked_replicas import Repair, plan_repairs, read_blockers, reopen_hosts
 from .edits import Answer, calls, checksums, left_out, survey, unsaved_role_warnings
+from .look import Look, Server, disabled_units, services_to_restart
 from .order import (
     MasterGroup,
     RefusalError,
+    Sentinel,
     batches,
     cordoned_hosts,
     hosts_found_by_dns,
@@ -38,8 +40,9 @@ from .order import (
     warn_of_unmatched_sentinels,
     with_stopped_sentinels,
 )
-from .readiness import Look, judge_hosts
+from .readiness import failed_save_warnings, judge_hosts
 from .refused_writes import refused_writes
+from .servers import servers_on
 from .state_file import (
     Record,
     StateFileError,
@@ -85,6 +88,7 @@ class PlanInput:
     min_replicas: int
     give_back: bool
     cordon: bool
+    rewrite_config: bool
     resume: bool
     resume_with_new_hosts: bool
     waivers: Names
@@ -147,32 +151,37 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         _refuse_held_nodes(inputs)
         order = _remaining_batches(inputs, groups, record, cordoned, repairs)
         looks = calls("look", (node for group in groups for node in group.nodes), wanted)
-        nothing |= {"hosts": wanted, "calls": looks}
-        doubts, skipped_services = judge_hosts(inputs.looks, groups, left)
+        nothing |= {"hosts": wanted, "calls": looks, "servers": _servers(groups, wanted, record)}
+        doubts = judge_hosts(inputs.looks, groups, left)
     except RefusalError as refusal:
         return {**nothing, "refusal": f"{explain(refusal, inputs.state_path)} Nothing was done."}
     if inputs.lacks_state_folder:
         doubts.append(f"A real run cannot write the state file {inputs.state_path}. Create its folder.")
     sentinels = sorted({sentinel.address for group in groups for sentinel in group.sentinels})
+    in_turn = [host for batch in order for host in batch]
+    unsaved_roles = unsaved_role_warnings(groups, inputs.answers, in_turn, inputs.rewrite_config)
+    units = {it.address: look.own_unit(it) for look in inputs.looks.values() for it in look.servers}
     record = replace(
         record,
         is_open=True,
+        units={**record.units, **{address: unit for address, unit in units.items() if unit}},
+        has_unsaved_roles=record.has_unsaved_roles or bool(unsaved_roles),
         sentinels=tuple(sentinels),
         asked_sentinels=_normalize_sentinels(inputs.sentinels),
         blocked_before=_list_blocked_before(inputs, groups, record),
     )
-    edits, edit_lines = survey(inputs.answers, wanted)
+    edits, edit_lines = survey(inputs.answers, wanted, inputs.rewrite_config)
     edit_lines += left_out(groups, wanted, left)
-    in_turn = [host for batch in order for host in batch]
     warnings = [*_warn_of_failing_starts(inputs), *refused_writes(inputs.masters, groups, in_turn)]
     warnings += [*warn_of_unmatched_sentinels(groups), *(repair.warning for repair in repairs)]
     warnings += [f"Warning: {obstacle}" for obstacle in shared_machine_obstacles(groups, in_turn)]
-    doubts += unsaved_role_warnings(groups, inputs.answers, in_turn)
+    doubts += [*unsaved_roles, *failed_save_warnings(inputs.masters, groups, in_turn)]
     doubts += limit_warnings(groups, in_turn, inputs.selected)
     return {
         **nothing,
         "notes": doubts,
-        "skipped_services": skipped_services,
+        "servers": _servers(groups, wanted, record),
+        "disabled": {host: disabled_units(look) for host, look in inputs.looks.items()},
         "edits": edits,
         "interrupted": order[0] if order and (record.pending or edits["are_copied"]) else [],
         "blocked_before": list(record.blocked_before),
@@ -183,7 +192,7 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         "lines": [
             *description,
             *again,
-            *_plan_lines(groups, order, record),
+            *_plan_lines(groups, order, record, inputs.looks),
             *warnings,
             *(f"Warning: {doubt}" for doubt in doubts),
             *edit_lines,
@@ -192,6 +201,15 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         "sentinels": sentinels,
         "resolved": {host: list(addresses) for host, addresses in resolved.items()},
     }
+
+
+def _servers(groups: Sequence[MasterGroup], hosts: Sequence[str], record: Record) -> dict[str, list[dict[str, Any]]]:
+    """Return, for each host, the servers whose units it is to be asked for."""
+    found: dict[str, list[dict[str, Any]]] = {host: [] for host in hosts}
+    for it in servers_on(groups, hosts):
+        server = Server(it.address, it.process.pid, isinstance(it, Sentinel), record.units.get(it.address, ""))
+        found[it.host].append(asdict(server))
+    return found
 
 
 def _starting_record(inputs: PlanInput, wanted: Sequence[str], groups: Sequence[MasterGroup]) -> tuple[Record, bool]:
@@ -400,7 +418,9 @@ def _summary(groups: Sequence[MasterGroup], hosts: Sequence[str]) -> str:
     return f"A real run would maintain these hosts in turn: {abridged(hosts)}.{moves}" if hosts else ""
 
 
-def _plan_lines(groups: Sequence[MasterGroup], order: Sequence[Sequence[str]], record: Record) -> list[str]:
+def _plan_lines(
+    groups: Sequence[MasterGroup], order: Sequence[Sequence[str]], record: Record, looks: Mapping[str, Look]
+) -> list[str]:
     lines = [f"done before: {', '.join(record.done)}"] if record.done else []
     if record.in_hand:
         lines.append(f"not finished: {', '.join(record.in_hand)}. The run resumes there, and repeats its tasks.")
@@ -411,5 +431,7 @@ def _plan_lines(groups: Sequence[MasterGroup], order: Sequence[Sequence[str]], r
             masters_nodes = (it for group in groups for it in group.nodes if it.address == group.master)
             if others := sorted({node.host for node in masters_nodes if host in node.may_be_on}):
                 carried += f", because this host may be the same machine as {abridged(others)}"
+            if host in looks and looks[host].stdout and (services := services_to_restart(looks[host])):
+                carried += f"; restarts {', '.join(services)}"
             lines.append(f"{number:>3}. {host}: {carried}")
     return lines or ["every host is done"]

@@ -8,66 +8,15 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
 from typing import NamedTuple
 
 from ....module_utils._model.abridged import abridged
-from ....module_utils._model.text_enum import TextEnum
 from ..._common.host_match import host_part
 from ..._common.text import clean
-from ..._records.parser import Message, Names
+from ..._records.health import MasterView
+from .look import Fault, Look, Server, disabled_units, missing_services, servers_left_running, services_to_restart
 from .order import MasterGroup, Node, RefusalError, Sentinel
-
-_NODE_SERVICE, _SENTINEL_SERVICE = _DEFAULT_SERVICES = ("redis-server", "redis-sentinel")
-_USUAL_SERVICES = ("redis-server", "redis", "valkey-server", "valkey", "redis-sentinel", "valkey-sentinel")
-
-
-class Fault(TextEnum):
-    """What keeps a module from running on a host."""
-
-    LOGIN = "login"
-    BECOME = "become"
-    PYTHON = "python"
-
-
-@dataclass(frozen=True)
-class Look:
-    """What a host's own variables say about its maintenance, and what the host has.
-
-    Attributes:
-        has_before_tasks: Whether the user's tasks run first. They may open the way to the host, or install something.
-        refusals: Cause and remedy for each variable and task file on which the run is sure to fail.
-        doubts: Those for their other faults.
-        stdout: What redis_ha_look.sh has printed.
-        fault: Why it could not run. ``msg`` has Ansible's message, also if the task has failed in another way.
-    """
-
-    maintenance: str
-    services: Names
-    packages: Names
-    has_before_tasks: bool
-    is_local: bool
-    refusals: tuple[str, ...]
-    doubts: tuple[str, ...]
-    stdout: str
-    fault: str
-    msg: Message
-
-    @property
-    def restarts(self) -> Names:
-        """Return the services that the maintenance restarts."""
-        return self.services if self.maintenance in ("restart", "upgrade") else ()
-
-    @property
-    def needs_host(self) -> bool:
-        """Return whether the maintenance is known to log in to the host."""
-        return self.maintenance in ("reboot", "upgrade") or bool(self.restarts)
-
-    def facts(self, word: str) -> list[str]:
-        """Return the values that the script has printed as ``WORD VALUE``."""
-        return [line.partition(" ")[2] for line in self.stdout.splitlines() if line.startswith(f"{word} ")]
 
 
 class Finding(NamedTuple):
@@ -77,30 +26,17 @@ class Finding(NamedTuple):
     is_sure: bool = False
 
 
-def questions(look: Look) -> list[str]:
-    """Return the arguments of redis_ha_look.sh that ask a host for what its maintenance needs."""
-    services = dict.fromkeys([*look.restarts, *_USUAL_SERVICES] if look.needs_host else ())
-    # A package may also be given by a version, a pattern or a file.
-    packages = [it for it in look.packages if re.fullmatch(r"[a-z0-9+-]+", it)]
-    asked = {"service": services, "package": packages}
-    return [word for kind, names in asked.items() for name in names for word in (kind, name)]
-
-
-def judge_hosts(
-    looks: Mapping[str, Look], groups: Sequence[MasterGroup], left: Sequence[str]
-) -> tuple[list[str], dict[str, list[str]]]:
-    """Return the warnings about the hosts in ``left``, and for each host the default services not to restart there.
+def judge_hosts(looks: Mapping[str, Look], groups: Sequence[MasterGroup], left: Sequence[str]) -> list[str]:
+    """Return the warnings about the hosts in ``left``.
 
     Raises:
         RefusalError: The maintenance of a host is sure to fail.
     """
     hosts_by_finding: dict[Finding, list[str]] = {}
-    skipped: dict[str, list[str]] = {}
     for host in filter(looks.__contains__, left):
         look = looks[host]
-        skipped[host] = _needless_services(look, groups, host)
         seen = [_access_finding(look)] if look.msg else _other_machine(look, groups, host)
-        seen = seen or list(_lacks(look, skipped[host]))
+        seen = seen or list(_lacks(look))
         for finding in (*(Finding(text, True) for text in look.refusals), *map(Finding, look.doubts), *seen):
             hosts_by_finding.setdefault(finding, []).append(host)
     # A fault in a file that all hosts share is not about any of them.
@@ -111,26 +47,20 @@ def judge_hosts(
     }
     if sure := [text for finding, text in texts.items() if finding.is_sure]:
         raise RefusalError(" ".join(sure))
-    return list(texts.values()), skipped
+    return list(texts.values())
 
 
-def _needless_services(look: Look, groups: Sequence[MasterGroup], host: str) -> list[str]:
-    """List the default services that a host neither has, nor needs for a server, nor gets by the upgrade."""
-    needed = {
-        _NODE_SERVICE: any(group.on([host]) for group in groups),
-        _SENTINEL_SERVICE: any(not group.without_sentinel([host]) for group in groups),
-    }
-    missing = _missing_services(look) if look.restarts == _DEFAULT_SERVICES else []
-    return [name for name in missing if not needed[name] and name not in look.packages]
-
-
-def _missing_services(look: Look) -> list[str]:
-    """List the services to restart that the host is known to lack.
-
-    Without systemd, that is known only if an init script shows that the host runs its servers that way.
-    """
-    is_known = look.facts("systemd") or look.facts("service")
-    return [name for name in look.restarts if is_known and name not in look.facts("service")]
+def failed_save_warnings(
+    masters: Mapping[str, MasterView], groups: Sequence[MasterGroup], hosts: Sequence[str]
+) -> list[str]:
+    """Warn of the nodes on ``hosts`` that may refuse to stop, because they save their data when they do."""
+    failed = {row.address for view in masters.values() for row in view.nodes if row.rdb_last_save_status == "err"}
+    nodes = [node.address for group in groups for node in group.on(hosts) if node.address in failed]
+    warning = (
+        f"The last save of {abridged(nodes)} has failed, and a node that cannot save refuses to stop. "
+        "Fix the error that its log shows, such as a full disk, and send it BGSAVE."
+    )
+    return [warning] if nodes else []
 
 
 def _access_finding(look: Look) -> Finding:
@@ -170,8 +100,9 @@ def _other_machine(look: Look, groups: Sequence[MasterGroup], host: str) -> list
     return [Finding(text, look.needs_host)]
 
 
-def _lacks(look: Look, skipped: Sequence[str]) -> Iterator[Finding]:
-    yield from _service_findings(look, skipped)
+def _lacks(look: Look) -> Iterator[Finding]:
+    if look.maintenance in ("restart", "upgrade"):
+        yield from _service_findings(look)
     if look.maintenance == "upgrade" and not look.packages:
         yield Finding("rolling_packages is empty, so nothing is upgraded. Name the servers' packages there.")
     if absent := look.facts("no_package"):
@@ -190,25 +121,39 @@ def _lacks(look: Look, skipped: Sequence[str]) -> Iterator[Finding]:
         )
     if look.maintenance == "reboot" and look.is_local:
         yield Finding("reboot fails, because the connection is local. Log in by SSH, or use your own tasks.")
-    disabled = [name for name in look.facts("disabled") if name not in look.facts("stopped")]
-    if look.maintenance == "reboot" and disabled:
-        yield Finding(f"{' and '.join(disabled)} may not start after the reboot. Run systemctl enable first.")
+    if disabled := disabled_units(look):
+        yield Finding(
+            f"{' and '.join(disabled)} may not start after the reboot. First run: systemctl enable {' '.join(disabled)}."
+        )
 
 
-def _service_findings(look: Look, skipped: Sequence[str]) -> Iterator[Finding]:
-    present = look.facts("service")
+def _service_findings(look: Look) -> Iterator[Finding]:
+    services, running = services_to_restart(look), " and ".join(dict.fromkeys(map(look.unit_of, look.running)))
     remedy = "Set rolling_services to the services of that host"
-    remedy += f", which has {' and '.join(present)}." if present else ", or use your own tasks."
+    remedy += f", which runs {running}." if running else ", or use your own tasks."
     # The warning about a package covers the service of its name.
     packages = [*look.facts("no_package"), *look.facts("unlisted")]
-    if missing := [it for it in _missing_services(look) if it not in (*skipped, *packages)]:
+    if missing := [name for name in missing_services(look, services) if name not in packages]:
         unless = " unless the upgrade installs it" * (look.maintenance == "upgrade")
         is_sure = not (unless or look.has_before_tasks)
         yield Finding(f"there is no service {' or '.join(missing)} to restart{unless}. {remedy}", is_sure)
-    elif look.restarts and not (present or look.facts("systemd")):
-        yield Finding(f"neither systemd nor an init script was found for {' or '.join(look.restarts)}. {remedy}")
-    if stopped := [name for name in look.restarts if name in look.facts("stopped")]:
-        yield Finding(
-            f"{look.maintenance} will start what is not running now: {', '.join(stopped)}. "
-            "If the servers run under other names, set rolling_services for the host."
-        )
+    elif services and not (look.facts("service") or look.facts("systemd")):
+        yield Finding(f"neither systemd nor an init script was found for {' or '.join(services)}. {remedy}")
+    elif left := servers_left_running(look):
+        yield _left_running_finding(look, left)
+    is_resumed = {server.unit for server in look.servers}
+    if stopped := [name for name in services if name in look.facts("stopped") and name not in is_resumed]:
+        yield Finding(f"{look.maintenance} will start what is not running now: {', '.join(stopped)}. {remedy}")
+
+
+def _left_running_finding(look: Look, servers: Sequence[Server]) -> Finding:
+    # Ports instead of addresses, so that hosts of one kind share a finding.
+    places = ((server.address.rpartition(":")[2], look.fact_of("within", server.pid)) for server in servers)
+    which = " and ".join(f"the server on port {port}{unit and f' (in the unit {unit})'}" for port, unit in places)
+    if not look.has_default_services:
+        return Finding(f"rolling_services may not restart {which}. If that is not meant, correct the list.")
+    return Finding(
+        f"no unit of systemd was found that restarts {which} and nothing else. Set rolling_maintenance_tasks to a "
+        "file with your own tasks. Or, if a restart of everything in a service is fine, name it in rolling_services.",
+        not look.has_before_tasks,
+    )

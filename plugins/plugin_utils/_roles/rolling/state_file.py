@@ -11,14 +11,16 @@ from __future__ import annotations
 import ipaddress
 import json
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import asdict, dataclass, field, replace
 from typing import Any
 
 from ....module_utils._model.abridged import abridged
 from ....module_utils._model.formats import STATE_FORMAT, FormatError, require_format
 from ..._common.host_match import LookUp, host_of, host_part, resolved_hosts
 from ..._records.move import Move, read_move
+from ..._records.parser import parse
 from .order import MasterGroup, RefusalError
+from .servers import Outcome
 
 UNREADABLE = "unreadable"
 """The placeholder that the roles pass as the content of a state file that exists but cannot be read."""
@@ -68,6 +70,9 @@ class Record:
         asked_sentinels: Those that the operator has named.
         is_open: Whether the last report of the maintenance is still to be written.
         checksums: The checksums of the nodes' config files at the time of the last plan.
+        servers: Whether each server on the hosts that were begun has been restarted, and its versions.
+        units: Address of a server -> its own unit of systemd. A server that is stopped no longer shows that.
+        has_unsaved_roles: Whether a plan has warned that a node may restart as a second master.
     """
 
     maintenance: str = ""
@@ -87,6 +92,9 @@ class Record:
     checksums: Mapping[str, str] = field(default_factory=dict)
     cordoned: tuple[str, ...] = ()
     blocked_before: tuple[str, ...] = ()
+    servers: tuple[Outcome, ...] = ()
+    units: Mapping[str, str] = field(default_factory=dict)
+    has_unsaved_roles: bool = False
 
     def as_result(self) -> dict[str, Any]:
         optional = {
@@ -96,6 +104,9 @@ class Record:
             "is_drained": self.is_drained,
             "is_open": self.is_open,
             "checksums": dict(self.checksums),
+            "servers": [asdict(server) for server in self.servers],
+            "units": dict(self.units),
+            "has_unsaved_roles": self.has_unsaved_roles,
         }
         return {
             "format": STATE_FORMAT,
@@ -113,7 +124,7 @@ class Record:
         return set(self.hosts) <= set(self.done)
 
     @property
-    def servers(self) -> set[str]:
+    def addresses(self) -> set[str]:
         """Return the server addresses that identify the deployment to which this state belongs.
 
         Sentinel names given by the operator, such as ``localhost``, are left out, because they could fit any
@@ -170,6 +181,9 @@ def read_record(state: object) -> Record:
         asked_sentinels=_texts(found, "asked_sentinels"),
         is_open=found.get("is_open") is True,
         checksums=found["checksums"] if isinstance(found.get("checksums"), dict) else {},
+        servers=tuple(parse(Outcome, row) for row in _rows(found, "servers", {"address", "host"})),
+        units=found["units"] if isinstance(found.get("units"), dict) else {},
+        has_unsaved_roles=found.get("has_unsaved_roles") is True,
     )
 
 
@@ -294,10 +308,10 @@ def refuse_other_deployment(record: Record, groups: Sequence[MasterGroup], hosts
 
     found = [node.address for group in groups for node in group.nodes]
     found += [sentinel.address for group in groups for sentinel in group.sentinels]
-    if record.servers and places(record.servers).isdisjoint(places(found)):
+    if record.addresses and places(record.addresses).isdisjoint(places(found)):
         raise StateFileError(
             "rolling_state_file may belong to another deployment: the Sentinels list none of its servers "
-            f"({abridged(sorted(record.servers))}). That maintenance was begun at {record.began_at} and is not done. "
+            f"({abridged(sorted(record.addresses))}). That maintenance was begun at {record.began_at} and is not done. "
             f"{_REMEDY}"
         )
 
@@ -329,9 +343,9 @@ def stored_sentinels(
         return []
     if not record.in_hand or tuple(asked) != record.asked_sentinels:
         return []
-    is_ours = any(map(_is_remote_ip, asked)) or any(host_of(address, hosts) for address in record.servers)
+    is_ours = any(map(_is_remote_ip, asked)) or any(host_of(address, hosts) for address in record.addresses)
     maintained = {host: hosts[host] for host in record.hosts if host in hosts}
-    return list(record.sentinels) if is_ours or resolved_hosts(maintained, record.servers, look_up) else []
+    return list(record.sentinels) if is_ours or resolved_hosts(maintained, record.addresses, look_up) else []
 
 
 def _is_remote_ip(address: str) -> bool:

@@ -17,10 +17,11 @@ from typing import Any, Callable
 
 from ..._common.results import Result
 from ..._records.health import Health, Topology
+from ..._records.move import Move, read_move
 from ..._records.parser import parse
 from .aof import Files, timeout_message, unfinished_files, waiting_line
 from .edits import Answer, calls, failures
-from .flow import USERS, Batch, flow, judge_takeover
+from .flow import USERS, Batch, boot_advice, flow, judge_takeover, with_shown_moves
 from .order import MasterGroup, Node, cordoned_hosts, read_groups
 from .state_file import read_record
 
@@ -45,6 +46,7 @@ class Steps:
         show: Prints lines.
         now: The time in UTC.
         calls: The runs of the script that backs up or restores redis.conf, which are due before the next step.
+        shown_moves: The switchovers whose results a drain has printed so far.
     """
 
     seen: dict[str, Any]
@@ -55,6 +57,7 @@ class Steps:
     show: Callable[[list[str]], None]
     now: Callable[[], str]
     calls: list[dict[str, str]] = field(default_factory=list)
+    shown_moves: list[Move] = field(default_factory=list)
 
     def run(self, step: str) -> None:
         """Run one step, such as ``check``, ``drain`` or ``verify``, for the hosts under maintenance.
@@ -73,6 +76,7 @@ class Steps:
             "drain": self._cordon_and_drain_hosts,
             "wait_for_aof": self._wait_for_aof_after_drain,
             "verify": self._wait_for_sync_and_postcheck,
+            "prove": lambda: self.seen.update(maintained=self.run_module("topology_info", {})),
             "check_takeover": self._check_takeover,
             "copy_to_uncordon": self._copy_to_uncordon,
             "uncordon": self._uncordon_hosts,
@@ -84,6 +88,11 @@ class Steps:
     def receive(self, results: Iterable[Result]) -> None:
         """Raise ``StopError`` if the ``results`` of the script show a failed backup or restore of redis.conf."""
         self._stop_for_edits(failures(parse(Answer, result) for result in results))
+
+    def with_shown_move(self, row: Result) -> dict[str, Any]:
+        """Note the result of a switchover while its drain is still running, and return the state that includes it."""
+        self.shown_moves += [move for move in [read_move(row)] if move.outcome == "switched"]
+        return with_shown_moves(parse(Batch, self.seen), self.shown_moves).as_result()
 
     def record_stop(self) -> dict[str, Any]:
         """Write to the state file where the run has stopped, and return the role's result.
@@ -170,7 +179,7 @@ class Steps:
                 del self.seen["put_back"]
 
     def _copy_to_uncordon(self) -> None:
-        if self._batch_state_or_raise_if_failed()["step"]["touched"] and self.owns_cordon():
+        if self._batch_state_or_raise_if_failed()["step"]["touched"] and self.has_cleanup():
             self._copy(lambda group: group.on(self.seen["batch"]))
 
     def _copy(self, rewritten: Callable[[MasterGroup], Iterable[Node]]) -> list[MasterGroup]:
@@ -197,7 +206,7 @@ class Steps:
         """
         if self.seen.get("put_back") and self.options["rewrite_config"]:
             follows = {node.address: node.follows for group in self._read_groups_anew() for node in group.nodes}
-            nodes = (Node(**{**it, "follows": follows.get(it["address"], "")}) for it in self.seen["copied"])
+            nodes = (parse(Node, it, follows=follows.get(it["address"], "")) for it in self.seen["copied"])
             self.seen["put_back"] = calls("put_back", nodes, self.seen["edits"]["hosts"], self.seen["batch"])
         self._put_back()
 
@@ -229,6 +238,8 @@ class Steps:
             self.seen["drain"] = self._run_drain_module(
                 hosts=step["avoid"], master_names=step["touched"], targets=step["targets"]
             )
+            if "masters" not in self.seen["drain"]:
+                self.seen["state"] = with_shown_moves(parse(Batch, self.seen), self.shown_moves).as_result()
         self._save_state(self._compute_batch_state()["drained"])
         self._batch_state_or_raise_if_failed()
 
@@ -238,6 +249,7 @@ class Steps:
         limits = self._select_role_options(
             "rewrite_config", "max_lag_bytes", "timeout", "stall_timeout", "poll_interval"
         )
+        self.show(boot_advice(parse(Batch, self.seen)))
         self.seen["wait"] = self.run_module(
             "wait_for_servers", {**limits, "expected": step["expected"], "demote": True}
         )
@@ -269,7 +281,7 @@ class Steps:
         """
         progress = parse(Batch, self.seen)
         groups = self._groups_of(progress.topology)
-        if not self.owns_cordon() and cordoned_hosts(groups, progress.batch):
+        if not self._owns_cordon() and cordoned_hosts(groups, progress.batch):
             return "The host's existing cordon stays. Sentinel may still promote a replica there that is not cordoned"
         if not self.options["cordon"]:
             self._save_cordoned(progress.batch)
@@ -282,7 +294,11 @@ class Steps:
                 )
         return "The host is cordoned, so that Sentinel promotes it last. The resumed run lifts the cordon"
 
-    def owns_cordon(self) -> bool:
+    def has_cleanup(self) -> bool:
+        """Return whether the current hosts have a cordon of this maintenance, or may have a role in a read-only file."""
+        return self._owns_cordon() or not set(self.seen["edits"].get("lent", ())).isdisjoint(self.seen["batch"])
+
+    def _owns_cordon(self) -> bool:
         """Return whether this maintenance itself cordons the current hosts, and so has to undo that afterwards.
 
         A cordon changes ``replica-priority`` so that Sentinel promotes a node last.
@@ -321,7 +337,7 @@ class Steps:
 
     def _run_cordon_module(self, hosts: list[str], state: str) -> Result:
         arguments = {"hosts": hosts, "state": state, **self._select_role_options("rewrite_config")}
-        is_wanted = self.owns_cordon() if state == "absent" else self.options["cordon"]
+        is_wanted = self._owns_cordon() if state == "absent" else self.options["cordon"]
         return self.run_module("cordon", arguments) if is_wanted and hosts else {}
 
     def _run_health_check(self, master_name: str, phase: str, **more: Any) -> Result:

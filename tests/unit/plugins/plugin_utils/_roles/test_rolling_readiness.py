@@ -8,13 +8,20 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move_back import plan_failback
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.look import (
+    Look,
+    installs,
+    services_to_restart,
+)
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.plan import plan
 from unit.plugins.plugin_utils._roles.test_rolling import asked, master
 
 DEFAULTS = ["redis-server", "redis-sentinel"]
 NODE, BOTH, SENTINEL = "redis-1", "redis-3", "redis-4"
 SITE = {"shop": master(6379, (1, 2, 3), (3, 4, 5))}
+NODE_PID, SENTINEL_PID = 11, 22
 NO_SSH = {"fault": "login", "msg": "Connection refused"}
 NO_SUDO = {"fault": "become", "msg": "Missing sudo password"}
 HOOK, OWN_TASKS = {"has_before_tasks": True}, {"maintenance": "/a.yml"}
@@ -22,27 +29,75 @@ UPGRADE, REBOOT = {"maintenance": "upgrade", "packages": DEFAULTS}, {"maintenanc
 
 
 def has(*services: str, more: str = "", manager: str = "systemd yes\n") -> dict[str, Any]:
-    return {"stdout": f"{manager}" + "".join(f"service {it}\n" for it in services) + more}
+    """A host with these services. Which of them runs a server is not seen, as with containers."""
+    return {"stdout": manager + "".join(f"service {it}\n" for it in services) + more}
+
+
+def units(node: str = "", sentinel: str = "", *others: str, more: str = "") -> dict[str, Any]:
+    """A host on which the node and the Sentinel have these units of their own."""
+    own = {NODE_PID: node, SENTINEL_PID: sentinel}
+    lines = (f"server {unit}\nwithin {pid} {unit}\nown {pid} {unit}\n" for pid, unit in own.items() if unit)
+    return has(*filter(None, (node, sentinel)), *others, more="".join(lines) + more)
+
+
+def listed(*services: str) -> dict[str, Any]:
+    return {"services": services, "has_default_services": False}
 
 
 def on(*numbers: int) -> dict[str, Any]:
     return has(*DEFAULTS, more="".join(f"address 192.0.2.{it}\n" for it in numbers))
 
 
+def look_at(host: str, own: dict[str, Any], seen: dict[str, Any]) -> dict[str, Any]:
+    servers = [
+        {**it, "pid": SENTINEL_PID if it["is_sentinel"] else NODE_PID, **own.get("server", {})}
+        for it in plan(asked(SITE))["servers"][host]
+    ]
+    usual = {"maintenance": "restart", "services": DEFAULTS, "has_default_services": True, "servers": servers}
+    return {**usual, **own, **seen}
+
+
 def planned(host: str, own: dict[str, Any], seen: dict[str, Any], **more: Any) -> dict[str, Any]:
-    look = {"maintenance": "restart", "services": DEFAULTS, **own, **seen}
-    return plan(asked(SITE, looks={host: look}, **more))
+    return plan(asked(SITE, looks={host: look_at(host, own, seen)}, **more))
 
 
+SUPERVISED = units("", "redis-sentinel", "supervisor", more=f"within {NODE_PID} supervisor\n")
+UNUSED_DEFAULT = "stopped redis-server\ndisabled redis-server\n"
+STOPPED = {"server": {"pid": 0}}
 CASES: dict[str, tuple[str, dict[str, Any], dict[str, Any], str, str]] = {
-    "all is there": (BOTH, {}, has(*DEFAULTS), "", ""),
-    "RHEL": (BOTH, {}, has("redis", "redis-sentinel"), "refusal", "which has redis and redis-sentinel."),
+    "all is there": (BOTH, {}, units(*DEFAULTS), "", ""),
+    "RHEL": (BOTH, {}, units("redis", "redis-sentinel"), "", ""),
+    "an instance": (NODE, {}, units("redis-server@a", "", "redis-server", more=UNUSED_DEFAULT), "", ""),
+    "default services that may start containers": (BOTH, {}, has(*DEFAULTS), "", ""),
+    "a container": (BOTH, {}, units("", "redis-sentinel"), "refusal", "restarts the server on port 6379 and nothing"),
+    "a supervisor": (BOTH, {}, SUPERVISED, "refusal", "port 6379 (in the unit supervisor) and nothing else"),
+    "a supervisor and an upgrade": (BOTH, UPGRADE, SUPERVISED, "refusal", "(in the unit supervisor)"),
+    "a supervisor and a reboot": (BOTH, REBOOT, SUPERVISED, "", ""),
+    "a supervisor that is listed": (BOTH, listed("supervisor", "redis-sentinel"), SUPERVISED, "", ""),
+    "a hook may give it a unit": (BOTH, HOOK, SUPERVISED, "warnings", "no unit of systemd was found"),
+    "a default service that wraps it": (NODE, {}, has("redis-server", more="within 11 redis-server"), "", ""),
+    "a list without the node": (
+        BOTH,
+        listed("b"),
+        units("a", "b"),
+        "warnings",
+        "may not restart the server on port 6379",
+    ),
+    "a list with an alias": (NODE, listed("redis"), units("a", "", "redis", more="unit redis a"), "", ""),
+    "a list, and a container": (NODE, listed("a"), has("a", more="server a"), "", ""),
     "Valkey by init scripts": (NODE, {}, has("valkey-server", manager=""), "refusal", "no service redis-server to"),
-    "a Sentinel without its service": (BOTH, {}, has("redis-server"), "refusal", "no service redis-sentinel to"),
-    "a named service is needed": (NODE, {"services": ["redis", "x"]}, has("redis"), "refusal", "no service x to"),
+    "a named service is needed": (NODE, listed("redis", "x"), has("redis"), "refusal", "no service x to"),
+    "no stopped unit is offered": (
+        NODE,
+        listed("x"),
+        units("store", "", "redis-server", more=UNUSED_DEFAULT),
+        "refusal",
+        "of that host, which runs store.",
+    ),
+    "a stopped server without a known unit": (NODE, STOPPED, has(), "refusal", "no service redis-server to"),
     "an unknown manager": (NODE, {}, has(manager=""), "warnings", "neither systemd nor an init script"),
-    "a hook may install it": (NODE, {"has_before_tasks": True}, has(), "warnings", "no service redis-server to"),
-    "the upgrade may install it": (NODE, UPGRADE | {"services": ["x"]}, has(), "warnings", "unless the upgrade"),
+    "a hook may install it": (NODE, HOOK | listed("x"), has(), "warnings", "no service x to"),
+    "the upgrade may install it": (NODE, UPGRADE | listed("x"), has(), "warnings", "unless the upgrade"),
     "the upgrade installs it": (
         NODE,
         UPGRADE,
@@ -61,14 +116,15 @@ CASES: dict[str, tuple[str, dict[str, Any], dict[str, Any], str, str]] = {
     "a machine that its Sentinel shares": (SENTINEL, {}, on(1, 4), "", ""),
     "a machine behind NAT": (BOTH, {}, on(99), "", ""),
     "no packages": (BOTH, UPGRADE | {"packages": []}, has(*DEFAULTS), "warnings", "rolling_packages is empty"),
-    "a stopped service": (BOTH, {}, has(*DEFAULTS, more="stopped redis-server"), "warnings", "will start"),
+    "a stopped service": (BOTH, listed(*DEFAULTS), has(*DEFAULTS, more=UNUSED_DEFAULT), "warnings", "will start"),
     "no start at boot": (NODE, REBOOT, has("redis", more="disabled redis"), "warnings", "redis may not start"),
-    "an unused service": (NODE, REBOOT, has("redis", more="stopped redis\ndisabled redis"), "", ""),
+    "no start of an instance": (NODE, REBOOT, units("a@b", more="disabled a@b"), "warnings", "systemctl enable a@b."),
+    "an unused service": (NODE, REBOOT, has("redis-server", more=UNUSED_DEFAULT), "", ""),
     "a reboot of the controller": (NODE, REBOOT | {"is_local": True}, has(), "warnings", "connection is local"),
     "no SSH for a reboot": (NODE, REBOOT, NO_SSH, "refusal", "reboot needs the host"),
     "no SSH for an upgrade": (SENTINEL, UPGRADE, NO_SSH, "refusal", "upgrade needs the host"),
-    "no SSH, and nothing to restart": (NODE, {"services": []}, NO_SSH, "warnings", "your tasks may need the host"),
-    "a hook may open SSH": (NODE, {"has_before_tasks": True}, NO_SSH, "warnings", "cannot log in"),
+    "no SSH, and nothing to restart": (NODE, listed(), NO_SSH, "warnings", "your tasks may need the host"),
+    "a hook may open SSH": (NODE, HOOK, NO_SSH, "warnings", "cannot log in"),
     "no sudo": (NODE, {}, NO_SUDO, "refusal", "(Missing sudo password). Check sudo"),
     "a hook may install sudo": (NODE, HOOK, NO_SUDO, "warnings", "(Missing sudo password)"),
     "own tasks may need no sudo": (NODE, OWN_TASKS, NO_SUDO, "warnings", "your tasks may need the host"),
@@ -88,21 +144,54 @@ def test_plan_refuses_only_a_maintenance_that_is_sure_to_fail(case: str) -> None
     )
 
 
+RESTARTS = {
+    "Debian": (BOTH, {}, units(*DEFAULTS), DEFAULTS),
+    "own names": (BOTH, {}, units("store", "watch"), ["store", "watch"]),
+    "a default that is stopped": (NODE, {}, units("a", "", "redis-server", more=UNUSED_DEFAULT), ["a"]),
+    "a default that is running": (BOTH, {}, units("a", "b", "redis-server"), ["a", "redis-server", "b"]),
+    "a default that is an alias": (NODE, {}, units("a", "", "redis-server", more="unit redis-server a"), ["a"]),
+    "never the supervisor": (BOTH, {}, SUPERVISED, ["redis-sentinel"]),
+    "nor if it was the server's own earlier": (
+        BOTH,
+        {"server": {"unit": "supervisor"}},
+        SUPERVISED,
+        ["redis-sentinel"],
+    ),
+    "the unit that an earlier run has seen": (NODE, {"server": {"pid": 0, "unit": "a"}}, has("a"), ["a"]),
+    "the default for a server that nobody has seen": (NODE, STOPPED, has(*DEFAULTS, more=UNUSED_DEFAULT), DEFAULTS),
+    "the user's list": (BOTH, listed(*DEFAULTS), units("a", "b"), DEFAULTS),
+    "init scripts on a node's host": (NODE, {}, has("redis-server", manager=""), ["redis-server"]),
+    "init scripts, and a package to come": (SENTINEL, UPGRADE, has("redis-sentinel", manager=""), DEFAULTS),
+    "an unknown manager": (NODE, {}, has(manager=""), DEFAULTS),
+    "a reboot": (BOTH, REBOOT, units(*DEFAULTS), []),
+}
+
+
+@pytest.mark.parametrize("case", RESTARTS)
+def test_services_to_restart(case: str) -> None:
+    host, own, seen, services = RESTARTS[case]
+    assert services_to_restart(parse(Look, look_at(host, own, seen))) == services
+
+
+def test_plan_lists_the_units_and_stores_them_for_a_resumed_run() -> None:
+    found = planned(BOTH, {}, units("store", "watch"))
+    assert "  2. redis-3: has no master now; restarts store, watch" in found["lines"]
+    assert [it["unit"] for it in plan(asked(SITE, state=found["state"]))["servers"][BOTH]] == ["store", "watch"]
+
+
+def test_only_the_servers_packages_are_kept_from_restarting_their_services() -> None:
+    assert installs("redis-server,prometheus-redis-exporter,/tmp/valkey-9.rpm")["installs"] == [
+        {"names": ["prometheus-redis-exporter"], "environment": {}},
+        {"names": ["redis-server", "/tmp/valkey-9.rpm"], "environment": {"SYSTEMD_OFFLINE": "1"}},
+    ]
+
+
 @pytest.mark.parametrize(
-    ("host", "own", "seen", "skipped"),
-    [
-        (NODE, {}, has("redis-server"), ["redis-sentinel"]),
-        (SENTINEL, {}, has("redis-sentinel"), ["redis-server"]),
-        (SENTINEL, UPGRADE | {"packages": ["redis-sentinel"]}, has("redis-sentinel"), ["redis-server"]),
-        (SENTINEL, UPGRADE, has("redis-sentinel"), []),
-        (NODE, {}, has(*DEFAULTS), []),
-        (NODE, {}, has(manager=""), []),
-    ],
+    ("status", "wanted", "is_warned"), [("err", BOTH, True), ("ok", BOTH, False), ("err", NODE, False)]
 )
-def test_default_service_is_skipped_only_where_it_is_missing_and_needless(
-    host: str, own: dict[str, Any], seen: dict[str, Any], skipped: list[str]
-) -> None:
-    assert planned(host, own, seen)["skipped_services"] == {host: skipped}
+def test_plan_warns_of_a_node_to_restart_that_cannot_save(status: str, wanted: str, is_warned: bool) -> None:
+    notes = plan(asked({"shop": master(6379, (1, 2, 3), rdb_last_save_status=status)}, wanted=wanted))["notes"]
+    assert [note.startswith("The last save of 192.0.2.3:6379 has failed") for note in notes] == [True] * is_warned
 
 
 def test_unreachable_host_that_is_done_does_not_keep_the_run_from_resuming() -> None:

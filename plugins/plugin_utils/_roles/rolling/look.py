@@ -1,0 +1,185 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a host has shown of itself, and which of its services restart its servers.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import Any
+
+from ....module_utils._model.text_enum import TextEnum
+from ..._common.text import listed
+from ..._records.parser import Message, Names
+
+NODE_SERVICE, SENTINEL_SERVICE = DEFAULT_SERVICES = ("redis-server", "redis-sentinel")
+USUAL_SERVICES = ("redis-server", "redis", "valkey-server", "valkey", "redis-sentinel", "valkey-sentinel")
+
+
+def facts(output: str, word: str) -> list[str]:
+    """Return the rest of each line of a script's output that begins with ``word``."""
+    return [line[len(word) + 1 :] for line in output.splitlines() if line.startswith(f"{word} ")]
+
+
+class Fault(TextEnum):
+    """What keeps a module from running on a host."""
+
+    LOGIN = "login"
+    BECOME = "become"
+    PYTHON = "python"
+
+
+@dataclass(frozen=True)
+class Server:
+    """A server on the host. ``pid`` is 0 if it does not answer, and ``unit`` is its own unit as found earlier."""
+
+    address: str
+    pid: int
+    is_sentinel: bool
+    unit: str
+
+    @property
+    def default_service(self) -> str:
+        return SENTINEL_SERVICE if self.is_sentinel else NODE_SERVICE
+
+
+@dataclass(frozen=True)
+class Look:
+    """What a host's own variables say about its maintenance, and what the host has.
+
+    Attributes:
+        has_before_tasks: Whether the user's tasks run first. They may open the way to the host, or install something.
+        refusals: Cause and remedy for each variable and task file on which the run is sure to fail.
+        doubts: Those for their other faults.
+        stdout: What redis_ha_look.sh has printed.
+        fault: Why it could not run. ``msg`` has Ansible's message, also if the task has failed in another way.
+    """
+
+    maintenance: str
+    servers: tuple[Server, ...]
+    services: Names
+    has_default_services: bool
+    packages: Names
+    has_before_tasks: bool
+    is_local: bool
+    refusals: tuple[str, ...]
+    doubts: tuple[str, ...]
+    stdout: str
+    fault: str
+    msg: Message
+
+    @property
+    def restarts(self) -> Names:
+        """Return ``rolling_services`` if the maintenance restarts services."""
+        return self.services if self.maintenance in ("restart", "upgrade") else ()
+
+    @property
+    def needs_host(self) -> bool:
+        """Return whether the maintenance is known to log in to the host."""
+        return self.maintenance in ("reboot", "upgrade") or bool(self.restarts)
+
+    def facts(self, word: str) -> list[str]:
+        """Return the values that the script has printed as ``WORD VALUE``."""
+        return facts(self.stdout, word)
+
+    def fact_of(self, word: str, subject: object) -> str:
+        """Return the value that the script has printed as ``WORD SUBJECT VALUE``; empty if there is none."""
+        return next(iter(self.facts(f"{word} {subject}")), "")
+
+    @property
+    def running(self) -> list[str]:
+        """Return the services that are there, and not known to be stopped."""
+        return [name for name in dict.fromkeys(self.facts("service")) if name not in self.facts("stopped")]
+
+    def own_unit(self, server: Server) -> str:
+        """Return the unit that runs this server and nothing else; empty if there is none."""
+        is_found = self.fact_of("within", server.pid)
+        return self.fact_of("own", server.pid) if is_found else server.unit
+
+    def unit_of(self, service: str) -> str:
+        """Return the real name of a service, which may be given by an alias."""
+        return self.fact_of("unit", service) or service
+
+
+def questions(look: Look) -> list[str]:
+    """Return the arguments of redis_ha_look.sh that ask a host for what its maintenance needs."""
+    units = filter(None, (server.unit for server in look.servers))
+    asked = {
+        "servers": [" ".join(str(server.pid) for server in look.servers if server.pid)],
+        "service": dict.fromkeys([*look.restarts, *units, *USUAL_SERVICES, *server_packages(look.packages)]),
+        # A package may also be given by a version, a pattern or a file.
+        "package": [it for it in look.packages if re.fullmatch(r"[a-z0-9+-]+", it)],
+    }
+    return [word for kind, names in asked.items() for name in names for word in (kind, name)]
+
+
+def server_packages(packages: Names) -> list[str]:
+    """Return the packages of Redis and Valkey. An upgrade keeps them from restarting their services themselves."""
+    return [name for name in packages if re.search(r"(^|/)(redis|valkey)[^/]*$", name)]
+
+
+def installs(packages: object) -> dict[str, Any]:
+    """Split ``rolling_packages`` into the other packages, which are installed as usual, and those of the servers."""
+    own = server_packages(listed(packages))
+    parts = [([name for name in listed(packages) if name not in own], {}), (own, {"SYSTEMD_OFFLINE": "1"})]
+    return {"installs": [{"names": names, "environment": environment} for names, environment in parts if names]}
+
+
+def services_to_restart(look: Look) -> list[str]:
+    """Return the services that the maintenance restarts on the host, in order."""
+    if not (look.restarts and look.has_default_services):
+        return list(look.restarts)
+    if not look.facts("systemd"):
+        needed = {*(server.default_service for server in look.servers), *look.packages}
+        return [name for name in look.restarts if name in needed or name not in missing_services(look, look.restarts)]
+    found = []
+    for default in DEFAULT_SERVICES:
+        servers = [server for server in look.servers if server.default_service == default]
+        # Nothing but the default is known of a server that was stopped before any run saw it.
+        found += [look.own_unit(server) or default * (not server.pid) for server in servers]
+        found += [default] * (default in look.running)
+    return list(dict.fromkeys(map(look.unit_of, filter(None, found))))
+
+
+def services_with_replaced_programs(look: Look) -> list[str]:
+    """Return the services that an upgraded package would have restarted, if the upgrade had let it."""
+    of_packages = (*USUAL_SERVICES, *server_packages(look.packages)) if look.maintenance == "upgrade" else ()
+    return [look.unit_of(name) for name in look.facts("replaced") if name in of_packages]
+
+
+def missing_services(look: Look, services: Iterable[str]) -> list[str]:
+    """List those of the ``services`` that the host is known to lack.
+
+    Without systemd, that is known only if an init script shows that the host runs its servers that way.
+    """
+    is_known = look.facts("systemd") or look.facts("service")
+    present = set(map(look.unit_of, look.facts("service")))
+    return [name for name in services if is_known and look.unit_of(name) not in present]
+
+
+def servers_left_running(look: Look) -> list[Server]:
+    """Return the servers that run in none of the services to restart, as far as systemd shows.
+
+    If the user has named the services, that leaves out the servers whose unit is not known.
+    """
+    services = services_to_restart(look)
+    units = set(map(look.unit_of, services))
+    others = [it for it in look.servers if it.pid and not {look.fact_of("within", it.pid), look.own_unit(it)} & units]
+    if not look.has_default_services:
+        return [server for server in others if look.fact_of("within", server.pid)]
+    # A service whose main process is no server may start any of them, for example in a container.
+    may_start_others = units - set(map(look.unit_of, look.facts("server")))
+    return others if look.facts("systemd") and not may_start_others & set(map(look.unit_of, look.running)) else []
+
+
+def disabled_units(look: Look) -> list[str]:
+    """Return the units that run servers now, or did in an earlier run, and that do not start at boot."""
+    units = [look.fact_of("within", server.pid) or server.unit for server in look.servers]
+    usual = (look.unit_of(name) for name in USUAL_SERVICES if name in look.running)
+    disabled = set(map(look.unit_of, look.facts("disabled"))) if look.maintenance == "reboot" else ()
+    return [unit for unit in dict.fromkeys([*units, *usual]) if unit in disabled]

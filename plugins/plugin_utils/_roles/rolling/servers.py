@@ -1,0 +1,87 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The server processes on the hosts, and whether the maintenance has restarted them.
+
+A server that nobody has touched is healthy too, so only a new run id proves a restart.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Sequence
+from dataclasses import dataclass, replace
+
+from ....module_utils._model.abridged import abridged
+from ....module_utils._model.wording import counted
+from .order import MasterGroup, Node, Sentinel
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """A server before and after the maintenance of its host, as the state file and the role's result have it.
+
+    Attributes:
+        is_late: Whether a release that kept no such record has begun the host, and may have restarted the server.
+        restarted: ``None`` as long as that is not known.
+    """
+
+    address: str
+    host: str
+    old_run_id: str
+    old_version: str
+    old_build_id: str
+    is_late: bool = False
+    restarted: bool | None = None
+    version: str = ""
+    build_id: str = ""
+
+
+def servers_on(groups: Sequence[MasterGroup], hosts: Collection[str]) -> list[Node | Sentinel]:
+    """Return the nodes on these hosts, and then their Sentinels, each of them once."""
+    nodes = [node for group in groups for node in group.on(hosts)]
+    return [*nodes, *{it.address: it for group in groups for it in group.sentinels if it.host in hosts}.values()]
+
+
+def before(
+    earlier: Sequence[Outcome], servers: Iterable[Node | Sentinel], begun: Collection[str]
+) -> tuple[Outcome, ...]:
+    """Note how the servers run before their maintenance. On the ``begun`` hosts, the first attempt has done that."""
+    found = {it.address: it for it in earlier}
+    for it in servers:
+        if it.host not in begun or it.address not in found:
+            now = it.process
+            found[it.address] = Outcome(it.address, it.host, now.run_id, now.version, now.build_id, it.host in begun)
+    return tuple(found.values())
+
+
+def after(outcomes: Sequence[Outcome], servers: Iterable[Node | Sentinel]) -> tuple[Outcome, ...]:
+    """Note how the servers that answer run after their maintenance."""
+    found = {it.address: it for it in outcomes}
+    for it in (it for it in servers if it.process.run_id and it.address in found):
+        old, now = found[it.address], it.process
+        restarted = now.run_id != old.old_run_id or (None if old.is_late else False)
+        found[it.address] = replace(old, restarted=restarted, version=now.version, build_id=now.build_id)
+    return tuple(found.values())
+
+
+def sentences(outcomes: Iterable[Outcome], done: Collection[str]) -> list[str]:
+    """Say which servers on the ``done`` hosts were restarted, and how their programs have changed."""
+    alike: dict[str, list[Outcome]] = {}
+    for it in sorted((it for it in outcomes if it.host in done), key=lambda it: bool(it.restarted)):
+        alike.setdefault(_verdict(it), []).append(it)
+    if len(alike) != 1:
+        return [f"{verdict}: {', '.join(it.address for it in them)}." for verdict, them in alike.items()]
+    ((verdict, them),) = alike.items()
+    return [f"{verdict}: {counted(len(them), 'server')} on {abridged(dict.fromkeys(it.host for it in them))}."]
+
+
+def _verdict(it: Outcome) -> str:
+    if not it.restarted:
+        return "Not known to be restarted" if it.restarted is None else f"Not restarted, and still on {it.version}"
+    if not it.old_version:
+        return f"Started, on {it.version}"
+    if it.version != it.old_version:
+        return f"Restarted, from {it.old_version} to {it.version}"
+    return f"Restarted, on {'the same' if it.build_id == it.old_build_id else 'another'} build of {it.version}"

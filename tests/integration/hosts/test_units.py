@@ -1,0 +1,177 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A green maintenance has restarted every server once, whatever runs it, or says which it has not. No restart hangs."""
+
+from __future__ import annotations
+
+import json
+import re
+
+import pytest
+
+from lab.hosts.commands import wait_until
+from lab.hosts.layouts import INSTANCES, OWN_UNITS, SUPERVISOR
+from lab.hosts.site import Site
+
+pytestmark = pytest.mark.timeout(1500)
+
+ROLLING = "redis_ha.sentinel.rolling_maintenance"
+ONLY_B = {"rolling_hosts": "redis-b"}
+
+
+def roll(site, tasks, check=False, **given):
+    return site.run(ROLLING, {"rolling_maintenance_tasks": tasks, **given}, check=check)
+
+
+def plan_of(run):
+    return "\n".join(run.result("Show the order of the hosts")["msg"])
+
+
+def starts_since(site, before):
+    """How often each server that runs now has started since. One that did not run before is an error."""
+    return {key: count for key, now in site.processes().items() if (count := now.starts - before[key].starts)}
+
+
+def test_upgrade_restarts_each_instance_once_and_leaves_the_stopped_default_unit_alone(workspace):
+    with Site(workspace, INSTANCES, node_config=["appendonly yes"]) as site:
+        site.b.run("systemctl enable redis-server")
+        before = site.processes()
+        with site.write_load() as load:
+            run = roll(site, "upgrade")
+        after = site.processes()
+        assert (run.succeeded, load.lost) == (True, 0), run.stdout
+        assert starts_since(site, before) == dict.fromkeys(before, 1)
+        assert not [key for key, now in after.items() if now.runs_deleted_program]
+        assert max(now.full_resyncs - before[key].full_resyncs for key, now in after.items()) <= 1
+        assert "; restarts redis-server@cache, redis-server@queue, redis-sentinel" in plan_of(run)
+        assert re.search(r"Restarted, on .* build of 7\.0\.\d+: 9 servers on redis-b, redis-c, redis-a\.", run.stdout)
+        assert [it["restarted"] for it in run.artifacts["redis_ha_rolling"]["servers"]] == [True] * 9
+
+
+def test_upgrade_restarts_a_sentinel_that_the_package_would_have_restarted(workspace):
+    with Site(workspace, node_config=["appendonly yes"]) as site:
+        before = site.processes()
+        run = roll(site, "upgrade", rolling_services="redis", **ONLY_B)
+        assert run.succeeded, run.stdout
+        assert starts_since(site, before) == {("redis-b", 6379): 1, ("redis-b", 26379): 1}
+
+
+def test_resumed_restart_starts_the_own_unit_of_a_stopped_server(workspace):
+    with Site(workspace, OWN_UNITS) as site:
+        site.b.run("echo 'no-such-setting 1' >>/etc/redis/store.conf")
+        stopped = roll(site, "restart", **ONLY_B)
+        assert "during the maintenance itself: redis-b: store could not be restarted: Job for" in stopped.message
+        site.b.run("systemctl stop store; systemctl reset-failed; sed -i /no-such-setting/d /etc/redis/store.conf")
+        resumed = roll(site, "restart", **ONLY_B)
+        assert (resumed.succeeded, "Warning" in resumed.stdout) == (True, False), resumed.stdout
+        units = {it.unit for (host, _port), it in site.processes().items() if host == "redis-b"}
+        assert units == {"store.service", "store-watch.service"}
+        assert ": 2 servers on redis-b." in resumed.artifacts["redis_ha_report"]["headline"]
+
+
+def test_reboot_names_the_instance_that_is_not_enabled_and_its_remedy_works(workspace):
+    with Site(workspace, INSTANCES) as site:
+        site.b.run("systemctl disable redis-server@queue")
+        # Debian's own unit has failed, and is not enabled either.
+        site.b.run("echo 'no-such-setting 1' >>/etc/redis/redis.conf; systemctl start redis-server", check=False)
+        stopped = roll(site, "reboot", rolling_stall_timeout=5, **ONLY_B)
+        assert "Warning: On redis-b, redis-server@queue may not start after the reboot." in plan_of(stopped)
+        site.b.run(re.findall(r"run there: (.*?)\. ", stopped.message)[0])
+        resumed = roll(site, "reboot", **ONLY_B)
+        assert (resumed.succeeded, "Warning" in resumed.stdout) == (True, False), resumed.stdout
+
+
+def test_supervised_node_is_refused_and_the_result_names_what_the_users_list_leaves_running(workspace):
+    with Site(workspace, SUPERVISOR) as site:
+        before = site.processes()
+        node = f"{site.b.address}:6379"
+        # The package's init script stays, and its unit looks active.
+        site.b.run("dpkg --remove redis-server; systemctl daemon-reload; systemctl start redis-server")
+        refused = roll(site, "restart", check=True)
+        assert refused.message.startswith(
+            "On redis-a, redis-b, redis-c, no unit of systemd was found that restarts the server on port 6379 "
+            "(in the unit supervisor) and nothing else."
+        ), refused.stdout
+
+        listed = roll(site, "restart", rolling_services="redis-sentinel", **ONLY_B)
+        assert (listed.succeeded, starts_since(site, before)) == (True, {("redis-b", 26379): 1}), listed.stdout
+        assert "rolling_services may not restart the server on port 6379" in plan_of(listed)
+        assert re.search(rf"Not restarted, and still on \S+: {node}", listed.artifacts["redis_ha_report"]["markdown"])
+        outcomes = listed.artifacts["redis_ha_rolling"]["servers"]
+        assert [it["address"] for it in outcomes if not it["restarted"]] == [node]
+
+        own = site.project / "own.yml"
+        own.write_text(json.dumps([{"command": "supervisorctl restart store", "become": True}]))
+        before = site.processes()
+        remedied = roll(site, str(own), rolling_hosts="redis-c")
+        assert (remedied.succeeded, starts_since(site, before)) == (True, {("redis-c", 6379): 1}), remedied.stdout
+
+
+def test_unit_that_also_runs_something_else_is_not_restarted_and_a_server_left_running_stops_the_run(workspace):
+    with Site(workspace, OWN_UNITS) as site:
+        site.b.run(
+            "setsid -f sh -c 'echo $$ >/sys/fs/cgroup/system.slice/store.service/cgroup.procs; exec sleep 900' >/dev/null 2>&1"
+        )
+        wait_until(lambda: "sleep" in site.b.run("systemctl status store"), "the other process")
+        assert "port 6379 (in the unit store) and nothing else" in roll(site, "restart", check=True, **ONLY_B).message
+
+        # The plan cannot know what this service starts.
+        site.b.write("/etc/systemd/system/redis-server.service", "[Service]\nExecStart=/bin/sleep 900\n")
+        site.b.run("systemctl daemon-reload; systemctl start redis-server")
+        before = site.processes()
+        stopped = roll(site, "restart", **ONLY_B)
+        assert f"{site.b.address}:6379 was not restarted" in stopped.message, stopped.stdout
+        assert (stopped.artifacts["redis_ha_rolling"]["done"], starts_since(site, before)) == (
+            [],
+            {("redis-b", 26379): 1},
+        )
+
+
+def test_node_on_a_full_disk_is_named_and_not_killed_and_a_slow_save_is_awaited(workspace):
+    with Site(workspace, node_config=["stop-writes-on-bgsave-error no"]) as site:
+        site.b.run(
+            "systemctl stop redis-server; mount -t tmpfs -o size=1m,uid=redis tmpfs /var/lib/redis; "
+            "systemctl start redis-server"
+        )
+        site.wait_until_healthy()
+        site.b.run("cat /dev/zero >/var/lib/redis/filler", check=False)
+        for number in range(45):
+            site.command(site.a, 6379, "SET", f"key{number}", "value")
+        site.command(site.b, 6379, "BGSAVE")
+        wait_until(lambda: "rdb_last_bgsave_status:err" in site.command(site.b, 6379, "INFO"), "the failed save")
+        before = site.processes()
+        stopped = roll(site, "upgrade", **ONLY_B)
+        assert f"Warning: The last save of {site.b.address}:6379 has failed" in plan_of(stopped)
+        said = "redis-server has not stopped yet, and is not saving its data. /var/lib/redis has 0 MB free."
+        assert (f"waiting: {said}" in stopped.stdout, said in stopped.message) == (True, True), stopped.stdout
+        assert site.processes()["redis-b", 6379].pid == before["redis-b", 6379].pid
+
+        site.b.run("rm /var/lib/redis/filler")
+        # A second for each key, which is longer than a node may stand still.
+        site.command(site.b, 6379, "CONFIG", "SET", "rdb-key-save-delay", "1000000")
+        resumed = roll(site, "upgrade", **ONLY_B)
+        assert (resumed.succeeded, "and is saving its data" in resumed.stdout) == (True, True), resumed.stdout
+        assert starts_since(site, before) == {("redis-b", 6379): 1, ("redis-b", 26379): 1}
+
+
+@pytest.mark.ci
+def test_former_master_in_a_folder_of_root_restarts_as_a_replica_and_gets_its_file_back(workspace):
+    with Site(workspace) as site:
+        # The group may write, but the node is not in it.
+        site.a.run("chown root:root /etc/redis; chmod 775 /etc/redis; mv /etc/redis/sentinel.conf /var/lib/redis")
+        site.a.run("ln -s /var/lib/redis/sentinel.conf /etc/redis/sentinel.conf")
+        site.a.write(
+            "/etc/systemd/system/redis-sentinel.service.d/file.conf",
+            "[Service]\nExecStart=\n"
+            "ExecStart=/usr/bin/redis-sentinel /var/lib/redis/sentinel.conf --supervised systemd --daemonize no\n",
+        )
+        site.a.run("systemctl daemon-reload; systemctl restart redis-sentinel")
+        site.wait_until_healthy()
+        file = site.a.read("/etc/redis/redis.conf")
+        run = roll(site, "restart", rolling_hosts="redis-a")
+        assert run.succeeded, run.stdout
+        since_the_restart = site.a.read("/var/log/redis/redis-server.log").rpartition("Redis is starting")[2]
+        assert ("Connecting to MASTER" in since_the_restart, "REPLICAOF" in since_the_restart) == (True, False)
+        assert site.a.read("/etc/redis/redis.conf") == file
+        assert ("second master" in run.stdout, "No acknowledged write was lost." in run.stdout) == (False, True)
