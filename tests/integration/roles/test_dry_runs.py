@@ -93,9 +93,9 @@ def test_restart_refuses_what_is_sure_to_fail_and_runs_once_that_is_corrected(si
     refused = site.roll("restart", hosts)
     assert refused.message.replace("Task failed: ", "") == (
         "On redis-2, there is no service redis-server to restart. "
-        "Set rolling_services to the services of that host, which runs valkey-server. "
+        "Set rolling_services to the services of that host, which runs valkey-server.\n"
         f"On redis-3, rolling_after_tasks: {site.folder}/site.yml is a playbook. "
-        "Name a file that has only the list of its tasks. "
+        "Name a file that has only the list of its tasks.\n"
         "On redis-5, restart needs the host, but Ansible cannot log in "
         '(Data could not be sent to remote host "127.0.0.5". Make sure this host can be reached over ssh: '
         "Connection refused). "

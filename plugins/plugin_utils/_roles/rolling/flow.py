@@ -32,12 +32,12 @@ from .order import (
     expected,
     read_groups,
     shared_machine_obstacles,
-    takedown_refusal,
     targets,
     with_stopped_sentinels,
 )
 from .plan import failed_checks, too_late
 from .state_file import Record, explain, finish, read_record
+from .takedown import takedown_refusal
 
 USERS = "takeover_users"
 

@@ -13,8 +13,8 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ....module_utils._model.condition import Condition
-from ....module_utils._model.wording import counted, with_verb
-from ..._common.host_match import LookUp, beyond_limit, hosts_of, resolved_hosts
+from ....module_utils._model.wording import with_verb
+from ..._common.host_match import LookUp, beyond_limit, host_part, hosts_of, resolved_hosts
 from ..._common.spelling import misspelt_host
 from ..._common.text import listed
 from ..._records.health import MasterView, NodeRow, SentinelRow
@@ -302,80 +302,16 @@ def wanted_hosts(asked: Any, named: Sequence[str], inventory: Sequence[str], fou
         if listed(asked)
         else [host for host in inventory if any(group.touched_by([host]) for group in found)]
     )
+    known = sorted({host_part(it.address) for group in found for it in group.nodes if not it.host})
     how = "If Sentinel knows a host by another address than Ansible does, set redis_ha_address for that host"
+    how += f", to the right one of {', '.join(known)}" if known else ""
     if not chosen:
         source = "rolling_hosts" if listed(asked) else "the inventory"
         how = how if set(inventory) - {"localhost"} else "Add -i with an inventory of the Redis hosts"
         raise RefusalError(f"No host of {source} matches a server that the Sentinels know. {how}.")
-    for host in chosen:
-        if not any(group.touched_by([host]) for group in found):
-            raise RefusalError(f"{host} matches no server that the Sentinels know. {how}.")
+    if unmatched := [host for host in chosen if not any(group.touched_by([host]) for group in found)]:
+        raise RefusalError(f"{with_verb(unmatched, 'matches', 'match')} no server that the Sentinels know. {how}.")
     return chosen
-
-
-def takedown_refusal(groups: Sequence[MasterGroup], batch: Sequence[str], min_replicas: int) -> str:
-    """Return the reason why these hosts cannot safely be taken down together now; empty if they can.
-
-    Args:
-        groups: The masters.
-        batch: The hosts.
-        min_replicas: How many replicas in sync each master must keep.
-    """
-    together = " and ".join(batch)
-    for group in groups:
-        if not group.touched_by(batch):
-            continue
-        if not group.master:
-            return f"{together} cannot be taken down: the Sentinels do not report one master of {group.name}."
-        if lost := [node.address for node in group.nodes if not node.host]:
-            # Such a node may be on one of these hosts, and may be the master.
-            return (
-                f"{together} cannot be taken down: no inventory host matches {', '.join(lost)} of {group.name}. "
-                f"Set redis_ha_address for the host that {'it' if len(lost) == 1 else 'each'} is on, or add that host."
-            )
-        if len({node.host for node in group.on(batch)}) > 1:
-            return f"{together} cannot be taken down together: more than one of them has a node of {group.name}."
-        reason = (
-            _too_few_sentinels(group, batch)
-            or _too_few_matched_sentinels(group, batch)
-            or _too_few_replicas(group, batch, min_replicas)
-        )
-        if reason:
-            return f"{together} cannot be taken down: {reason}"
-    return ""
-
-
-def _too_few_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
-    if not any(sentinel.host in batch for sentinel in group.sentinels):
-        return ""
-    left = sum(1 for sentinel in group.sentinels if sentinel.is_reachable and sentinel.host not in batch)
-    if left >= group.needed:
-        return ""
-    return f"{left} of {len(group.sentinels)} Sentinels of {group.name} would be left, and {group.needed} are needed."
-
-
-def _too_few_matched_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
-    """Return an error if taking the hosts in ``batch`` down might break the Sentinel quorum; otherwise empty.
-
-    A Sentinel that matches no inventory host may run on any host that has no other Sentinel. That is assumed only while
-    one Sentinel is dead and another is known to share a host with a node, because Sentinels on their own machines,
-    outside the inventory, are an ordinary set-up.
-    """
-    if not group.on(sentinel.host for sentinel in group.sentinels if sentinel.host):
-        return ""
-    silent = [sentinel.address for sentinel in group.sentinels if not sentinel.is_reachable]
-    staying = [sentinel for sentinel in group.sentinels if sentinel.is_reachable and sentinel.host not in batch]
-    unmatched = [sentinel.address for sentinel in staying if not sentinel.host]
-    at_risk = min(len(unmatched), len(group.without_sentinel(batch)))
-    left = len(staying) - at_risk
-    if not (silent and at_risk) or left >= group.needed:
-        return ""
-    return (
-        f"{with_verb(silent, 'does', 'do')} not answer, and no inventory host matches {', '.join(unmatched)}, so "
-        f"only {left} of {len(group.sentinels)} Sentinels of {group.name} may be left, and {group.needed} are needed. "
-        f"Bring back the unreachable Sentinel{'s' * (len(silent) > 1)}. Or set redis_ha_address for the hosts of the "
-        "unmatched Sentinels, or add those hosts."
-    )
 
 
 def warn_of_unmatched_sentinels(groups: Sequence[MasterGroup]) -> list[str]:
@@ -400,73 +336,14 @@ def limit_warnings(groups: Sequence[MasterGroup], hosts: Sequence[str], limit: C
     return [beyond_limit(outside)] if limit and outside else []
 
 
-def _too_few_replicas(group: MasterGroup, batch: Sequence[str], min_replicas: int) -> str:
-    if not group.on(batch):
-        return ""
-    stay = [node for node in group.nodes if node.host not in batch and node.is_eligible]
-    # One of the nodes that stay is the master, or becomes it.
-    left = len(stay) - 1
-    missing = ", ".join(node.address for node in group.nodes if node.host not in batch and not node.is_eligible)
-    advice = missing and f" First bring back {missing}; the playbook status says how."
-    if left < 0:
-        return f"no node of {group.name} that is in sync would be left.{advice}"
-    if left >= min_replicas:
-        return ""
-    least = f"{min_replicas} {'is' if min_replicas == 1 else 'are'} required (rolling_min_replicas)"
-    return f"{counted(left, 'replica')} of {group.name} in sync would be left, and {least}.{advice}"
-
-
 def cordoned_hosts(groups: Sequence[MasterGroup], hosts: Sequence[str]) -> list[str]:
     """Return those of ``hosts`` with a cordoned node, whose ``replica-priority`` was set to avoid its promotion."""
     return sorted({node.host for group in groups for node in group.on(hosts) if node.is_cordoned})
 
 
-def batches(
-    groups: Sequence[MasterGroup], wanted: Sequence[str], serial: int, min_replicas: int, first: Sequence[str] = ()
-) -> list[list[str]]:
-    """Split the hosts into batches that can be taken down together, in the order of their maintenance.
-
-    Hosts without a master come first, so that the masters of later hosts can move to a host that is done. Of the other
-    hosts, those with fewer masters come first. Two hosts with nodes of the same master are never in one batch.
-
-    Args:
-        groups: The masters.
-        wanted: The hosts.
-        serial: How many may go together, at most.
-        min_replicas: How many replicas in sync each master must keep.
-        first: The hosts that go before all others.
-
-    Raises:
-        RefusalError: A host cannot be taken away, not even alone.
-    """
-    for host in wanted:
-        reason = takedown_refusal(groups, [host], min_replicas)
-        if reason:
-            raise RefusalError(reason)
-    position = {host: number for number, host in enumerate(wanted)}
-    left = sorted(wanted, key=lambda host: (host not in first, masters_on(groups, host), position[host]))
-    found: list[list[str]] = []
-    while left:
-        batch = [left.pop(0)]
-        # A host without masters is never in a batch with one that has some: it would have to wait until those have
-        # moved.
-        alike = [host for host in left if (masters_on(groups, host) == 0) == (masters_on(groups, batch[0]) == 0)]
-        for host in alike:
-            if len(batch) < serial and _may_join(groups, batch, host, min_replicas):
-                batch.append(host)
-                left.remove(host)
-        found.append(batch)
-    return found
-
-
 def masters_on(groups: Sequence[MasterGroup], host: str) -> int:
     """Return how many masters a host carries."""
     return sum(1 for group in groups if group.master_on([host]))
-
-
-def _may_join(groups: Sequence[MasterGroup], batch: Sequence[str], host: str, min_replicas: int) -> bool:
-    shared = any(group.possibly_on(batch) and group.possibly_on([host]) for group in groups)
-    return not shared and not takedown_refusal(groups, [*batch, host], min_replicas)
 
 
 def targets(

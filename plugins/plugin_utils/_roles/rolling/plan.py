@@ -16,7 +16,7 @@ from ....module_utils._input import addresses
 from ....module_utils._input.times import time_s
 from ....module_utils._model.abridged import abridged
 from ....module_utils._model.wording import NODE, PLURALS, without_servers
-from ..._common.host_match import LookUp, no_dns
+from ..._common.host_match import LookUp, host_part, no_dns
 from ..._common.results import Result
 from ..._records.health import Health, MasterView, root_causes
 from ..._records.parser import Names, parse
@@ -28,7 +28,6 @@ from .order import (
     MasterGroup,
     RefusalError,
     Sentinel,
-    batches,
     cordoned_hosts,
     hosts_found_by_dns,
     limit_warnings,
@@ -55,7 +54,9 @@ from .state_file import (
     with_checksums,
     without_refusals,
 )
+from .takedown import batches, one_machine_obstacle, takedown_obstacles
 
+_NO_MAINTENANCE = "Set rolling_maintenance_tasks to restart, reboot, upgrade, or the path of your own task file."
 STALE_STATE_AGE_S = 7 * 86_400
 """The age from which a state file is resumed only with ``rolling_resume``.
 
@@ -114,47 +115,36 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
     """Plan a rolling maintenance from the role's options and checks in ``results``.
 
     Return the hosts in batches that go down together and the initial content of the state file, or a ``refusal`` with
-    the reason.
+    every obstacle.
     """
     inputs = parse(PlanInput, results)
-    inventory = list(inputs.hosts)
     nothing: dict[str, Any] = {"refusal": "", "batches": [], "order": [], "serial": [1], "lines": [], "state": {}}
     nothing |= {"hosts": [], "calls": [], "notes": []}
     if inputs.failure:
         return {**nothing, "refusal": inputs.failure}
+    obstacles = [*inputs.missing, *([] if inputs.maintenance else [_NO_MAINTENANCE])]
     try:
-        if not inputs.maintenance:
-            raise RefusalError(
-                "Set rolling_maintenance_tasks to restart, reboot, upgrade, or the path of your own task file."
-            )
-        if missing := inputs.missing:
-            raise RefusalError(" ".join(missing))
-        named = named_hosts(inputs.wanted, inputs.groups, inventory)
-        groups = read_groups(inputs.masters, inputs.hosts, named, inputs.shared)
-        resolved = hosts_found_by_dns(groups, inputs.hosts, named, look_up)
-        inputs = replace(inputs, hosts={**inputs.hosts, **resolved})
-        refuse_duplicate_addresses(inputs.masters, {name: inputs.hosts[name] for name in named or inventory})
-        groups = read_groups(inputs.masters, inputs.hosts, named, inputs.shared, inputs.maintenance)
-        wanted = wanted_hosts(inputs.wanted, named, inventory, groups)
+        inputs, groups, wanted, resolved = _match_hosts(inputs, look_up)
         record, is_resumed = _starting_record(inputs, wanted, groups)
-        wanted = list(record.hosts)
         description = _state_file_lines(inputs, record, is_resumed)
-        record, again = _with_edited_hosts_again(inputs, record)
-        repairs = plan_repairs(groups, inputs.health, inputs.waivers, wanted)
-        record = reopen_hosts(record, repairs)
-        _refuse_after_deadline(inputs, inputs.now)
-        left = [host for host in wanted if host not in record.done]
-        _refuse_outside_limit(left, inputs.selected or left)
-        cordoned = cordoned_hosts(groups, left if inputs.cordon else record.cordoned)
-        if not is_resumed:
-            _refuse_existing_cordons(cordoned)
-        _refuse_held_nodes(inputs)
-        order = _remaining_batches(inputs, groups, record, cordoned, repairs)
-        looks = calls("look", (node for group in groups for node in group.nodes), wanted)
-        nothing |= {"hosts": wanted, "calls": looks, "servers": _servers(groups, wanted, record)}
-        doubts = judge_hosts(inputs.looks, groups, left)
     except RefusalError as refusal:
-        return {**nothing, "refusal": f"{explain(refusal, inputs.state_path)} Nothing was done."}
+        # A state file is compared with the maintenance, so without one that comparison says nothing.
+        is_void = isinstance(refusal, StateFileError) and not inputs.maintenance
+        return {**nothing, "refusal": _refusal([*obstacles, "" if is_void else explain(refusal, inputs.state_path)])}
+    wanted = list(record.hosts)
+    record, again = _with_edited_hosts_again(inputs, record)
+    repairs = plan_repairs(groups, inputs.health, inputs.waivers, wanted)
+    record = reopen_hosts(record, repairs)
+    left = [host for host in wanted if host not in record.done]
+    cordoned = cordoned_hosts(groups, left if inputs.cordon else record.cordoned)
+    order, unsafe = _remaining_batches(inputs, groups, record, cordoned, repairs)
+    doomed, doubts = judge_hosts(inputs.looks, groups, left)
+    looks = calls("look", (node for group in groups for node in group.nodes), wanted)
+    nothing |= {"hosts": wanted, "calls": looks, "servers": _servers(groups, wanted, record)}
+    obstacles += [_after_deadline(inputs), _outside_limit(left, inputs.selected or left)]
+    obstacles += ["" if is_resumed else _existing_cordons(cordoned), *_held_nodes(inputs), *unsafe, *doomed]
+    if any(obstacles):
+        return {**nothing, "refusal": _refusal(obstacles)}
     if inputs.lacks_state_folder:
         doubts.append(f"A real run cannot write the state file {inputs.state_path}. Create its folder.")
     sentinels = sorted({sentinel.address for group in groups for sentinel in group.sentinels})
@@ -201,6 +191,47 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         "sentinels": sentinels,
         "resolved": {host: list(addresses) for host, addresses in resolved.items()},
     }
+
+
+def _refusal(obstacles: Sequence[str]) -> str:
+    """Return the message that lists all that the operator must change, each on a line."""
+    return "\n".join(dict.fromkeys(filter(None, obstacles))) + " Nothing was done."
+
+
+def _match_hosts(
+    inputs: PlanInput, look_up: LookUp
+) -> tuple[PlanInput, list[MasterGroup], list[str], dict[str, tuple[str, ...]]]:
+    """Return the input with the addresses that DNS has added, the masters, the hosts to maintain, and those addresses.
+
+    Raises:
+        RefusalError: The inventory does not fit the servers. It also tells what would be refused once it does.
+    """
+    inventory = list(inputs.hosts)
+    named = named_hosts(inputs.wanted, inputs.groups, inventory)
+    groups = read_groups(inputs.masters, inputs.hosts, named, inputs.shared)
+    resolved = hosts_found_by_dns(groups, inputs.hosts, named, look_up)
+    inputs = replace(inputs, hosts={**inputs.hosts, **resolved})
+    try:
+        refuse_duplicate_addresses(inputs.masters, {name: inputs.hosts[name] for name in named or inventory})
+        groups = read_groups(inputs.masters, inputs.hosts, named, inputs.shared, inputs.maintenance)
+        return inputs, groups, wanted_hosts(inputs.wanted, named, inventory, groups), resolved
+    except RefusalError as refusal:
+        # No inventory helps a deployment on one machine.
+        is_hopeless = one_machine_obstacle(_by_address(inputs))
+        raise RefusalError("\n".join([*([] if is_hopeless else [str(refusal)]), *_once_matched(inputs)])) from None
+
+
+def _by_address(inputs: PlanInput) -> list[MasterGroup]:
+    """Return the masters as if each address of a node were a host of the inventory."""
+    addresses = {host_part(row.address) for view in inputs.masters.values() for row in view.nodes}
+    return read_groups(inputs.masters, {address: [address] for address in addresses})
+
+
+def _once_matched(inputs: PlanInput) -> list[str]:
+    """Return why hosts could not be taken down even if the inventory had all of them."""
+    groups = _by_address(inputs)
+    hosts = sorted({node.host for group in groups for node in group.nodes})
+    return takedown_obstacles(groups, hosts, inputs.min_replicas)
 
 
 def _servers(groups: Sequence[MasterGroup], hosts: Sequence[str], record: Record) -> dict[str, list[dict[str, Any]]]:
@@ -265,15 +296,12 @@ def _with_edited_hosts_again(inputs: PlanInput, record: Record) -> tuple[Record,
 
 def _remaining_batches(
     inputs: PlanInput, groups: Sequence[MasterGroup], record: Record, cordoned: Sequence[str], repairs: Sequence[Repair]
-) -> list[list[str]]:
-    """Return the hosts still to maintain, in groups that go down together. Hosts that an earlier run began come first.
+) -> tuple[list[list[str]], list[str]]:
+    """Return the hosts still to maintain, in groups that go down together, and why it is not safe to begin.
 
-    Failed health checks are ignored for a master that the interrupted maintenance itself left unhealthy, because this
-    run finishes that work. Next come the hosts in ``repairs``, whose replicas cannot be promoted, or else the
-    ``cordoned`` hosts, which are marked to avoid promotion.
-
-    Raises:
-        RefusalError: A check has failed, or a host cannot be taken down.
+    Hosts that an earlier run began come first. Failed health checks are ignored for a master that the interrupted
+    maintenance itself left unhealthy, because this run finishes that work. Next come the hosts in ``repairs``, whose
+    replicas cannot be promoted, or else the ``cordoned`` hosts, which are marked to avoid promotion.
     """
     in_hand = [host for host in record.in_hand if host not in record.done]
     moving = {move.name: move.old_master for move in record.pending}
@@ -284,7 +312,7 @@ def _remaining_batches(
         group.name: ["fit_replicas"] for group in groups if _has_cordoned_replica_in_sync(group, cordoned)
     }
     excused |= {repair.group.name: repair.checks for repair in repairs}
-    _refuse_unhealthy(health, [*inputs.waivers, *CURED_BY_A_MOVE], excused)
+    unhealthy = _unhealthy(health, [*inputs.waivers, *CURED_BY_A_MOVE], excused)
     restored = [
         group.restored(in_hand, moving.get(group.name, "")) for group in with_stopped_sentinels(groups, in_hand)
     ]
@@ -292,31 +320,38 @@ def _remaining_batches(
     # No master can move to a host at which the run has stopped, until that host is done and its cordon is lifted.
     first = [host for repair in repairs for host in repair.hosts] or cordoned
     later = batches(restored, others, max(1, inputs.serial), inputs.min_replicas, first)
-    return [in_hand, *later] if in_hand else later
+    # What follows from a failed check is no obstacle of its own.
+    healed = [group.restored(list(inputs.hosts)) for group in restored if group.master] if unhealthy else restored
+    obstacles = [unhealthy, *takedown_obstacles(healed, others, inputs.min_replicas)]
+    if any(obstacles[1:]) and not all(
+        node.host for group in groups for node in group.nodes if group.touched_by(others)
+    ):
+        obstacles += _once_matched(inputs)
+    return [in_hand, *later] if in_hand else later, obstacles
 
 
 def _has_cordoned_replica_in_sync(group: MasterGroup, hosts: Sequence[str]) -> bool:
     return any(node.is_eligible and node.is_cordoned and node.address != group.master for node in group.on(hosts))
 
 
-def _refuse_outside_limit(hosts: Sequence[str], selected: Sequence[str]) -> None:
-    if outside := [host for host in hosts if host not in selected]:
-        raise RefusalError(
-            f"--limit leaves out {abridged(outside)}, which this run would maintain. "
-            "Widen the limit, or set rolling_hosts to hosts within the limit."
-        )
+def _outside_limit(hosts: Sequence[str], selected: Sequence[str]) -> str:
+    outside = abridged(host for host in hosts if host not in selected)
+    return outside and (
+        f"--limit leaves out {outside}, which this run would maintain. "
+        "Widen the limit, or set rolling_hosts to hosts within the limit."
+    )
 
 
-def _refuse_existing_cordons(cordoned: Sequence[str]) -> None:
+def _existing_cordons(cordoned: Sequence[str]) -> str:
     """Refuse a new maintenance if hosts are already ``cordoned``, that is, marked so that their nodes avoid promotion.
 
     The run would remove that mark afterwards, although somebody else has set it.
     """
-    if cordoned:
-        raise RefusalError(
-            f"rolling_cordon would lift the existing cordon on {', '.join(cordoned)}. Leave such hosts out of "
-            "rolling_hosts, or lift their cordon with the module cordon."
-        )
+    hosts = ", ".join(cordoned)
+    return hosts and (
+        f"rolling_cordon would lift the existing cordon on {hosts}. Leave such hosts out of rolling_hosts, or lift "
+        "their cordon with the module cordon."
+    )
 
 
 def _state_file_lines(inputs: PlanInput, record: Record, is_resumed: bool) -> list[str]:
@@ -354,9 +389,9 @@ def too_late(not_after: str, now: str) -> str:
     return f"it is past not_after ({not_after})" if not_after and now >= not_after else ""
 
 
-def _refuse_after_deadline(inputs: PlanInput, now: str) -> None:
-    if why := too_late(inputs.not_after, now):
-        raise RefusalError(f"This run maintains no host: {why}.")
+def _after_deadline(inputs: PlanInput) -> str:
+    why = too_late(inputs.not_after, inputs.now)
+    return why and f"This run maintains no host: {why}."
 
 
 def _warn_of_failing_starts(inputs: PlanInput) -> list[str]:
@@ -366,18 +401,16 @@ def _warn_of_failing_starts(inputs: PlanInput) -> list[str]:
     return list(dict.fromkeys(f"Warning: {check.detail}. {check.remedy}" for check in found))
 
 
-def _refuse_held_nodes(inputs: PlanInput) -> None:
+def _held_nodes(inputs: PlanInput) -> list[str]:
     """Refuse the maintenance if an earlier ``recover`` has kept a node from replicating to preserve the node's data.
 
     A restart may lose that data, and the wait for the node to sync would never succeed.
     """
-    for health in inputs.health:
-        for check in health.of_status("warning"):
-            if check.name == "no_hold" and check.name not in inputs.waivers:
-                raise RefusalError(f"{check.detail}. {check.remedy}")
+    found = (check for health in inputs.health for check in health.of_status("warning") if check.name == "no_hold")
+    return [f"{check.detail}. {check.remedy}" for check in found if check.name not in inputs.waivers]
 
 
-def _refuse_unhealthy(health: Sequence[Health], waivers: Sequence[str], excused: Mapping[str, Sequence[str]]) -> None:
+def _unhealthy(health: Sequence[Health], waivers: Sequence[str], excused: Mapping[str, Sequence[str]]) -> str:
     """Refuse the maintenance if a check of any master has failed and is not waived.
 
     A cause that several masters share is named once.
@@ -386,9 +419,6 @@ def _refuse_unhealthy(health: Sequence[Health], waivers: Sequence[str], excused:
         health: The results of health_check.
         waivers: The checks that are waived.
         excused: For each master, further checks that may fail.
-
-    Raises:
-        RefusalError: Such a check has failed.
     """
     causes: dict[str, tuple[str, list[str]]] = {}
     remedies: dict[str, str] = {}
@@ -399,9 +429,8 @@ def _refuse_unhealthy(health: Sequence[Health], waivers: Sequence[str], excused:
             fault = without_servers(text) if text.startswith(f"master_role: {PLURALS[NODE]} ") else text
             causes.setdefault(fault, (text, []))[1].append(result.item)
         remedies.update({check.detail: check.remedy for check in result.unwaived(waived) if check.remedy})
-    if causes:
-        failed = "; ".join(f"{abridged(names)}: {text}" for text, names in causes.values())
-        raise RefusalError(" ".join([f"The pre-check failed: {failed}.", *dict.fromkeys(remedies.values())]))
+    failed = "; ".join(f"{abridged(names)}: {text}" for text, names in causes.values())
+    return failed and " ".join([f"The pre-check failed: {failed}.", *dict.fromkeys(remedies.values())])
 
 
 def failed_checks(health: Health, waivers: Sequence[str]) -> list[str]:

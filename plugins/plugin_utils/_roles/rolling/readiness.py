@@ -16,7 +16,7 @@ from ..._common.host_match import host_part
 from ..._common.text import clean
 from ..._records.health import MasterView
 from .look import Fault, Look, Server, disabled_units, missing_services, servers_left_running, services_to_restart
-from .order import MasterGroup, Node, RefusalError, Sentinel
+from .order import MasterGroup, Node, Sentinel
 
 
 class Finding(NamedTuple):
@@ -26,12 +26,10 @@ class Finding(NamedTuple):
     is_sure: bool = False
 
 
-def judge_hosts(looks: Mapping[str, Look], groups: Sequence[MasterGroup], left: Sequence[str]) -> list[str]:
-    """Return the warnings about the hosts in ``left``.
-
-    Raises:
-        RefusalError: The maintenance of a host is sure to fail.
-    """
+def judge_hosts(
+    looks: Mapping[str, Look], groups: Sequence[MasterGroup], left: Sequence[str]
+) -> tuple[list[str], list[str]]:
+    """Return the reasons for which the maintenance of the hosts in ``left`` is sure to fail, and the warnings."""
     hosts_by_finding: dict[Finding, list[str]] = {}
     for host in filter(looks.__contains__, left):
         look = looks[host]
@@ -45,9 +43,7 @@ def judge_hosts(looks: Mapping[str, Look], groups: Sequence[MasterGroup], left: 
         it: it.text if it.text in of_files and len(hosts) == len(left) else f"On {abridged(hosts)}, {it.text}"
         for it, hosts in hosts_by_finding.items()
     }
-    if sure := [text for finding, text in texts.items() if finding.is_sure]:
-        raise RefusalError(" ".join(sure))
-    return list(texts.values())
+    return [text for it, text in texts.items() if it.is_sure], [text for it, text in texts.items() if not it.is_sure]
 
 
 def failed_save_warnings(

@@ -156,7 +156,7 @@ REFUSED: dict[str, tuple[dict[str, Any], str]] = {
     ),
     "the quorum would be lost": (
         asked({"shop": master(6379, (1, 2, 3), (1, 2, 3), 3)}),
-        "redis-1 cannot be taken down: 2 of 3 Sentinels of shop would be left, and 3 are needed",
+        "redis-1, redis-2, redis-3 cannot be taken down: 2 of 3 Sentinels of shop would be left, and 3 are needed",
     ),
     "a Sentinel is down already": (
         asked(
@@ -175,15 +175,15 @@ REFUSED: dict[str, tuple[dict[str, Any], str]] = {
     ),
     "every replica would be away": (
         asked({"shop": master(6379, (1, 2))}),
-        "redis-1 cannot be taken down: 0 replicas of shop in sync would be left, and 1 is required (rolling_min_replicas)",
+        "redis-1, redis-2 cannot be taken down: 0 replicas of shop in sync would be left, and 1 is required (rolling_min_replicas)",
     ),
     "the other replica is not in sync": (
         asked({"shop": master(6379, (1, 2, 3), state="link_down")}),
-        "redis-1 cannot be taken down: 0 replicas of shop in sync",
+        "redis-1, redis-2 cannot be taken down: 0 replicas of shop in sync",
     ),
     "the other replica is chained, and would lose its link": (
         asked({"shop": master(6379, (1, 2, 3), state="follows_another")}),
-        "redis-1 cannot be taken down: 0 replicas of shop in sync",
+        "redis-1, redis-2 cannot be taken down: 0 replicas of shop in sync",
     ),
     "the Sentinels disagree": (
         asked({"shop": {**MIXED["shop"], "master": None}}),

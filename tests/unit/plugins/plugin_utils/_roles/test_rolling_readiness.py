@@ -213,3 +213,57 @@ def test_errors_about_the_state_file_show_its_path() -> None:
     for state in ("", "{"):
         assert "The state file is /a/state." in plan_failback({"state": state, "state_path": "/a/state"})["refusal"]
     assert "/a/state" not in plan(asked(SITE, wanted="nobody", state_path="/a/state"))["refusal"]
+
+
+def obstacles(masters: dict[str, Any], **more: Any) -> list[str]:
+    return plan(asked(masters, **more))["refusal"].removesuffix(" Nothing was done.").splitlines()
+
+
+PAIR = {"shop": master(6379, (1, 2), (1, 2))}
+ELSEWHERE = {"db1": ["198.51.100.1", "db1"], "db2": ["198.51.100.2", "db2"]}
+
+
+def test_one_dry_run_lists_the_obstacles_of_the_deployment_and_of_the_hosts() -> None:
+    looks = {"redis-2": {"maintenance": "restart", "services": DEFAULTS, **NO_SUDO}}
+    late, sentinels, replicas, sudo = obstacles(PAIR, looks=looks, not_after="2026-01-01T00:00:00Z")
+    assert "past not_after" in late
+    assert sentinels.startswith("redis-1, redis-2 cannot be taken down: 1 of 2 Sentinels of shop would be left")
+    assert "Add 1 Sentinel on another host. Or restart the servers by hand" in sentinels
+    assert "set rolling_min_replicas=0. While a host is down, new writes then have no second copy" in replicas
+    assert sudo.startswith("On redis-2, restart needs the host")
+    assert obstacles({"shop": master(6379, (1, 2), (1, 2, 3))}, min_replicas=0) == []
+
+
+@pytest.mark.parametrize("hosts", [ELSEWHERE, {**ELSEWHERE, "db1": ["192.0.2.1", "db1"]}], ids=["none", "one"])
+def test_inventory_of_other_addresses_hides_no_obstacle(hosts: dict[str, list[str]]) -> None:
+    address, replicas = obstacles({"shop": master(6379, (1, 2))}, hosts=hosts)
+    assert ("redis_ha_address" in address, "192.0.2.2" in address) == (True, True)
+    assert "set rolling_min_replicas=0." in replicas
+
+
+@pytest.mark.parametrize("addresses", [[], ["192.0.2.1"], ["192.0.2.1"] * 2], ids=["none", "one", "two names"])
+def test_deployment_on_one_machine_gets_no_advice_on_its_inventory(addresses: list[str]) -> None:
+    view = master(6379, (1, 1, 1), (1,))
+    hosts = {**ELSEWHERE, **{f"box{number}": [address] for number, address in enumerate(addresses)}}
+    (only,) = obstacles({"shop": view}, hosts=hosts)
+    assert "all nodes of shop are on one host, so no other can take over. Instead, restart the servers by" in only
+
+
+@pytest.mark.parametrize(
+    ("watched_by", "quorum", "remedy", "remedied"),
+    [
+        ((1, 2, 3), 3, "SENTINEL SET shop quorum 2.", ((1, 2, 3), 2)),
+        ((1,), 1, "Add 2 Sentinels on other hosts.", ((1, 4, 5), 1)),
+        ((1, 2), 2, "Add 1 Sentinel on another host.", ((1, 2, 4), 2)),
+    ],
+)
+def test_remedy_for_too_few_sentinels_is_enough(watched_by, quorum, remedy, remedied) -> None:
+    (only,) = obstacles({"shop": master(6379, (1, 2, 3), watched_by, quorum)})
+    assert (remedy in only, obstacles({"shop": master(6379, (1, 2, 3), *remedied)})) == (True, [])
+
+
+def test_failed_check_hides_no_obstacle_and_its_consequence_is_not_told() -> None:
+    health = [{"item": "shop", "checks": [{"name": "fit_replicas", "status": "critical", "detail": "none is fit"}]}]
+    check, replicas = obstacles({"shop": master(6379, (1, 2), state="dead")}, health=health)
+    assert ("none is fit" in check, "set rolling_min_replicas=0." in replicas) == (True, True)
+    assert len(obstacles({"shop": master(6379, (1, 2, 3), state="dead")}, health=health)) == 1

@@ -1,0 +1,160 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which hosts the deployment can do without, alone or together, and what would help where it cannot.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ....module_utils._model.abridged import abridged
+from ....module_utils._model.wording import counted, with_verb
+from .order import MasterGroup, masters_on
+
+_BY_HAND = "restart the servers by hand, one at a time, and move the master away first with the playbook failover."
+
+
+def takedown_refusal(groups: Sequence[MasterGroup], batch: Sequence[str], min_replicas: int) -> str:
+    """Return why these hosts cannot safely be taken down together now; empty if they can.
+
+    Args:
+        groups: The masters.
+        batch: The hosts.
+        min_replicas: How many replicas in sync each master must keep.
+    """
+    together = " and ".join(batch)
+    for group in groups:
+        if len({node.host for node in group.on(batch)}) > 1:
+            return f"{together} cannot be taken down together: more than one of them has a node of {group.name}."
+    return " ".join(f"{together} cannot be taken down: {it}" for it in _reasons(groups, batch, min_replicas))
+
+
+def takedown_obstacles(groups: Sequence[MasterGroup], hosts: Sequence[str], min_replicas: int) -> list[str]:
+    """Return each reason why one of these hosts cannot be taken down, not even alone."""
+    hosts_by_reason: dict[str, list[str]] = {}
+    for host in hosts:
+        for reason in _reasons(groups, [host], min_replicas):
+            hosts_by_reason.setdefault(reason, []).append(host)
+    return [f"{abridged(them)} cannot be taken down: {reason}" for reason, them in hosts_by_reason.items()]
+
+
+def one_machine_obstacle(groups: Sequence[MasterGroup]) -> str:
+    """Return the refusal for a master whose nodes are all on one host; empty if there is none."""
+    for group in groups:
+        if group.master and len(hosts := {node.host for node in group.nodes}) == 1 and all(hosts):
+            return f"all nodes of {group.name} are on one host, so no other can take over. Instead, {_BY_HAND}"
+    return ""
+
+
+def _reasons(groups: Sequence[MasterGroup], batch: Sequence[str], min_replicas: int) -> list[str]:
+    """Return at most one reason about Sentinels, and one about nodes. The master with the fewest nodes decides."""
+    touched = sorted((group for group in groups if group.touched_by(batch)), key=lambda it: len(it.nodes))
+    for group in touched:
+        if not group.master:
+            return [f"the Sentinels do not report one master of {group.name}."]
+        if lost := [node.address for node in group.nodes if not node.host]:
+            # Such a node may be on one of these hosts, and may be the master.
+            return [
+                f"no inventory host matches {', '.join(lost)} of {group.name}. "
+                f"Set redis_ha_address for the host that {'it' if len(lost) == 1 else 'each'} is on, or add that host."
+            ]
+    if alone := one_machine_obstacle([group for group in touched if group.on(batch)]):
+        return [alone]
+    sentinels = (_too_few_sentinels(it, batch) or _too_few_matched_sentinels(it, batch) for it in touched)
+    replicas = (_too_few_replicas(it, batch, min_replicas) for it in touched)
+    return [reason for kind in (sentinels, replicas) if (reason := next(filter(None, kind), ""))]
+
+
+def _too_few_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
+    others, total = [it for it in group.sentinels if it.host not in batch], len(group.sentinels)
+    left = sum(it.is_reachable for it in others)
+    if len(others) == total or left >= group.needed:
+        return ""
+    if len(others) >= group.needed:
+        remedy = f"First bring back {', '.join(it.address for it in others if not it.is_reachable)}."
+    elif 2 * left > total:
+        remedy = f"Send every Sentinel SENTINEL SET {group.name} quorum {left}."
+    else:
+        # Each further Sentinel also raises the majority by a half.
+        more = max(group.needed - len(others), total + 1 - 2 * len(others))
+        remedy = f"Add {counted(more, 'Sentinel')} on {'another host' if more == 1 else 'other hosts'}. Or {_BY_HAND}"
+    return f"{left} of {total} Sentinels of {group.name} would be left, and {group.needed} are needed. {remedy}"
+
+
+def _too_few_matched_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
+    """Return an error if taking the hosts in ``batch`` down might break the Sentinel quorum; otherwise empty.
+
+    A Sentinel that matches no inventory host may run on any host that has no other Sentinel. That is assumed only while
+    one Sentinel is dead and another is known to share a host with a node, because Sentinels on their own machines,
+    outside the inventory, are an ordinary set-up.
+    """
+    if not group.on(sentinel.host for sentinel in group.sentinels if sentinel.host):
+        return ""
+    silent = [sentinel.address for sentinel in group.sentinels if not sentinel.is_reachable]
+    staying = [sentinel for sentinel in group.sentinels if sentinel.is_reachable and sentinel.host not in batch]
+    unmatched = [sentinel.address for sentinel in staying if not sentinel.host]
+    at_risk = min(len(unmatched), len(group.without_sentinel(batch)))
+    left = len(staying) - at_risk
+    if not (silent and at_risk) or left >= group.needed:
+        return ""
+    return (
+        f"{with_verb(silent, 'does', 'do')} not answer, and no inventory host matches {', '.join(unmatched)}, so "
+        f"only {left} of {len(group.sentinels)} Sentinels of {group.name} may be left, and {group.needed} are needed. "
+        f"Bring back the unreachable Sentinel{'s' * (len(silent) > 1)}. Or set redis_ha_address for the hosts of the "
+        "unmatched Sentinels, or add those hosts."
+    )
+
+
+def _too_few_replicas(group: MasterGroup, batch: Sequence[str], min_replicas: int) -> str:
+    stay = [node for node in group.nodes if node.host not in batch and node.is_eligible]
+    # One of the nodes that stay is the master, or becomes it.
+    left = len(stay) - 1
+    if not group.on(batch) or left >= max(min_replicas, 0):
+        return ""
+    missing = ", ".join(node.address for node in group.nodes if node.host not in batch and not node.is_eligible)
+    price = " While a host is down, new writes then have no second copy, and Sentinel cannot replace the master."
+    advice = f"Add a replica, or set rolling_min_replicas={left}.{price * (left == 0)}"
+    advice = f"First bring back {missing}; the playbook status says how." if missing else advice
+    if left < 0:
+        return f"no node of {group.name} that is in sync would be left. {advice}"
+    least = f"{min_replicas} {'is' if min_replicas == 1 else 'are'} required (rolling_min_replicas)"
+    return f"{counted(left, 'replica')} of {group.name} in sync would be left, and {least}. {advice}"
+
+
+def batches(
+    groups: Sequence[MasterGroup], wanted: Sequence[str], serial: int, min_replicas: int, first: Sequence[str] = ()
+) -> list[list[str]]:
+    """Split the hosts into batches that can be taken down together, in the order of their maintenance.
+
+    Hosts without a master come first, so that the masters of later hosts can move to a host that is done. Of the other
+    hosts, those with fewer masters come first. Two hosts with nodes of the same master are never in one batch.
+
+    Args:
+        groups: The masters.
+        wanted: The hosts.
+        serial: How many may go together, at most.
+        min_replicas: How many replicas in sync each master must keep.
+        first: The hosts that go before all others.
+    """
+    position = {host: number for number, host in enumerate(wanted)}
+    left = sorted(wanted, key=lambda host: (host not in first, masters_on(groups, host), position[host]))
+    found: list[list[str]] = []
+    while left:
+        batch = [left.pop(0)]
+        # A host without masters is never in a batch with one that has some: it would have to wait until those have
+        # moved.
+        alike = [host for host in left if (masters_on(groups, host) == 0) == (masters_on(groups, batch[0]) == 0)]
+        for host in alike:
+            if len(batch) < serial and _may_join(groups, batch, host, min_replicas):
+                batch.append(host)
+                left.remove(host)
+        found.append(batch)
+    return found
+
+
+def _may_join(groups: Sequence[MasterGroup], batch: Sequence[str], host: str, min_replicas: int) -> bool:
+    shared = any(group.possibly_on(batch) and group.possibly_on([host]) for group in groups)
+    return not shared and not takedown_refusal(groups, [*batch, host], min_replicas)
