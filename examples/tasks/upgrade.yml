@@ -11,6 +11,11 @@
       vars:
         install_upgrades: true
 
+    - name: Let systemd read the packages' new units
+      ansible.builtin.systemd_service:
+        daemon_reload: true
+      when: ansible_facts.service_mgr | default('') == 'systemd'
+
     - name: Reboot
       ansible.builtin.reboot:
       when: needs_reboot

@@ -12,6 +12,17 @@
   changed_when: false
   when: not install_upgrades
 
+# These packages would restart their servers, which upgrade.yml then does again. SYSTEMD_OFFLINE makes systemctl ignore them.
+- name: Upgrade the servers' packages without a restart
+  ansible.builtin.apt:
+    name: ["{{ redis_flavor }}-server", "{{ redis_flavor }}-sentinel"]
+    state: latest
+    only_upgrade: true
+  environment:
+    SYSTEMD_OFFLINE: "1"
+  failed_when: false # A package may be held. The next task reports any other error.
+  when: install_upgrades
+
 - name: Find or install the upgrades
   ansible.builtin.apt:
     upgrade: safe

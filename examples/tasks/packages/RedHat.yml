@@ -5,6 +5,15 @@
 # Installs all upgrades if `install_upgrades` is true, and otherwise only looks for them.
 # Sets `has_upgrades` and `needs_reboot`. The hosts need the package dnf-plugins-core.
 ---
+- name: Upgrade the servers' package without a restart, which upgrade.yml does
+  ansible.builtin.dnf:
+    name: "{{ redis_flavor }}"
+    state: latest
+    update_only: true
+  environment:
+    SYSTEMD_OFFLINE: "1"
+  when: install_upgrades
+
 - name: Find or install the upgrades
   ansible.builtin.dnf:
     name: "*"

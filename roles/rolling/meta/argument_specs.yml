@@ -17,7 +17,8 @@ argument_specs:
       - Sets C(rolling_plan) to the plan. C(order) lists the hosts in the order of their maintenance, and C(batches)
         groups those that are maintained together.
       - Sets C(rolling_result) to the result. After a failure, C(stage) and C(msg) say where and why the run stopped,
-        and C(done) and C(left) list the finished and the remaining hosts.
+        and C(done) and C(left) list the finished and the remaining hosts. After a success, C(servers) says of each
+        server whether it was C(restarted).
     options:
       rolling_hosts:
         description:
@@ -36,7 +37,7 @@ argument_specs:
         default: 1
       rolling_maintenance_tasks:
         description:
-          - The maintenance to run on each host. V(restart) restarts O(rolling_services), V(reboot) reboots the host, and V(upgrade) upgrades
+          - The maintenance to run on each host. V(restart) restarts the servers, V(reboot) reboots the host, and V(upgrade) upgrades
             O(rolling_packages) and restarts. Any other value is the path of your own task file. A relative path is resolved from the directory in which
             Ansible was started.
         type: str
@@ -66,8 +67,8 @@ argument_specs:
         default: "~/.redis_ha_rolling.json"
       rolling_services:
         description:
-          - The services that V(restart) and V(upgrade) restart, in this order.
-          - Of the default list, a service is left out on a host that neither has it nor runs such a server.
+          - The services that V(restart) and V(upgrade) restart, in this order. If you do not set it, the run restarts each server's own systemd unit.
+          - Of the default list, it then restarts only the services that are running. Without systemd, it restarts those that the host has or needs.
         type: list
         elements: str
         default: ["redis-server", "redis-sentinel"]
@@ -90,7 +91,7 @@ argument_specs:
       rolling_timeout:
         description:
           - Total time in seconds to wait for the servers of a host.
-          - It also limits the wait, before a host goes down, for nodes that are rewriting their append-only file.
+          - It also limits the restart of each systemd unit, and the wait, before a host goes down, for nodes that are rewriting their append-only file.
         type: float
         default: 3600.0
       rolling_stall_timeout:
