@@ -15,7 +15,10 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.variable
 )
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard import catalog
 from tools.generate_reference_pages import PAGES
-from tools.reference.markdown import NESTED, SHARED_PAGES, flatten, page_of
+from tools.reference.homes import page_of, title_of
+from tools.reference.markdown import NESTED, SHARED_PAGES, flatten
+from tools.reference.plugin_pages import plugin_text
+from tools.reference.role_pages import main_playbook, playbook_text, role_text
 from tools.reference.sources import COLLECTION, ROOT, Plugin, paragraphs, playbook, plugins
 
 from lab.runners.modules import public_module_names
@@ -29,6 +32,10 @@ def described_in(text: str) -> set[str]:
     return {*rows, *re.findall(r"^## `(\w+)`\n\n[^-\s]", text, re.MULTILINE)}
 
 
+def short_names_in(text: str) -> set[str]:
+    return set(re.findall(r"\*\*Short name in playbooks:\*\* `(\w+)`", text))
+
+
 def described(*pages: str) -> set[str]:
     return {name for page in pages for name in described_in((REFERENCE / page).read_text())}
 
@@ -39,14 +46,20 @@ def test_generated_reference_page_is_up_to_date(path: str) -> None:
     assert is_current, f"{path} is stale: run `make generate`"
 
 
-def test_reference_pages_match_public_modules_roles_playbooks_and_plugins() -> None:
-    def pages(folder: str) -> set[str]:
-        return {path.stem for path in (REFERENCE / folder).iterdir()}
-
-    assert pages("modules") == set(public_module_names())
-    assert pages("roles") == {path.name for path in ROOT.glob("roles/*")} - {"window"}
-    assert pages("playbooks") == {path.stem for path in ROOT.glob("playbooks/*.yml")}
-    assert sorted(pages("plugins")) == sorted(it.name for it in plugins() if it.kind != "module")
+def test_each_public_module_role_playbook_and_plugin_has_one_heading() -> None:
+    public = [
+        *(("module", name) for name in public_module_names()),
+        *(("role", path.name) for path in ROOT.glob("roles/*") if path.name != "window"),
+        *(("playbook", path.stem) for path in ROOT.glob("playbooks/*.yml")),
+        *((it.kind, it.name) for it in plugins() if it.kind != "module"),
+    ]
+    heading = r"^##? (\w+ (?:module|role|playbook|inventory plugin|lookup|filter))(?: and .*)?$"
+    found = [
+        (title, str(path.relative_to(REFERENCE)))
+        for path in [*REFERENCE.glob("*/*.md"), REFERENCE / "plugins.md"]
+        for title in re.findall(heading, path.read_text(), re.MULTILINE)
+    ]
+    assert sorted(found) == sorted((title_of(*it), page_of(*it)) for it in public)
 
 
 @pytest.mark.parametrize("plugin", plugins(), ids=lambda it: it.name)
@@ -55,7 +68,7 @@ def test_every_option_and_return_value_is_described(plugin: Plugin) -> None:
     shared = (page for name, page in SHARED_PAGES.items() if COLLECTION + name in extended)
     fields = [*flatten(plugin.doc["options"]), *flatten(plugin.returns)]
     assert [name for name, field in fields if not "".join(paragraphs(field["description"])).strip()] == []
-    assert dict(fields).keys() - described(page_of(plugin.kind, plugin.name), *shared) == set()
+    assert dict(fields).keys() - described_in(plugin_text(plugin, 1)) - described(*shared) == set()
 
 
 def test_every_variable_is_described() -> None:
@@ -71,7 +84,9 @@ def test_reference_mentions_every_awx_artifact_and_inventory_variable() -> None:
 
 
 def test_every_unprefixed_playbook_variable_is_described() -> None:
-    found = described("connection-options.md", *(page_of("playbook", name) for name in catalog.PLAYBOOKS))
+    found = described("connection-options.md")
+    for name in catalog.PLAYBOOKS:
+        found |= short_names_in((REFERENCE / page_of("playbook", name)).read_text())
     assert set(catalog.short_names().values()) - found == set()
 
 
@@ -86,7 +101,10 @@ def test_playbook_page_lists_only_accepted_variables(name: str) -> None:
     header = playbook(name)
     assert header.paragraphs[1:]
     assert {command.split()[1] for command in header.commands} == {COLLECTION + name}
-    shown = described(page_of("playbook", name)) | set(re.findall(r"-e (\w+)=", " ".join(header.commands)))
+    text = next((role_text(role) for role in catalog.ROLES if main_playbook(role) == name), playbook_text(name))
+    variables = re.sub(r"^## (Results|With `tasks_from).*", "", text, flags=re.MULTILINE | re.DOTALL)
+    shown = described_in(variables) | short_names_in(variables)
+    shown |= set(re.findall(r"-e (\w+)=", " ".join(header.commands)))
     accepted = catalog.followed(name) or {*catalog.role_variables(), *catalog.short_names(name).values()}
     assert shown - accepted == set()
 

@@ -13,9 +13,10 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.registry
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.spec import CheckSpec
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.error_table import SECTIONS, Row, Section
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard import catalog
-from tools.reference.markdown import SHARED_PAGES, TOP, page, page_of, table
-from tools.reference.plugin_pages import plugin_page, shared_options_page
-from tools.reference.role_pages import playbook_page, role_page, role_readme, variables_page
+from tools.reference.homes import PLUGINS_PAGE, guests_of, has_own_page, page_of
+from tools.reference.markdown import SHARED_PAGES, TOP, blocks, page, table
+from tools.reference.plugin_pages import plugin_text, plugins_page, shared_options_page
+from tools.reference.role_pages import main_playbook, playbook_text, role_readme, role_text, variables_page
 from tools.reference.sources import ROOT, entry_points, playbook, plugins
 
 
@@ -77,15 +78,30 @@ def index_page() -> str:
     )
 
 
+def entry_page(kind: str, name: str) -> str:
+    """Render the page of a module or a role, with the playbooks and modules that have a section on it."""
+    path = page_of(kind, name)
+    modules = {it.name: it for it in plugins() if it.kind == "module"}
+    playbooks, steps = guests_of(path, "playbook"), guests_of(path, "module")
+    sources = [*(f"playbooks/{it}.yml" for it in playbooks), *(modules[it].source for it in steps)]
+    if kind == "role":
+        first, sources = role_text(name), [f"roles/{name}/meta/argument_specs.yml", "the role's README", *sources]
+        playbooks = [it for it in playbooks if it != main_playbook(name)]
+    else:
+        first, sources = plugin_text(modules[name], 1), [modules[name].source, *sources]
+    body = blocks(first, *map(playbook_text, playbooks), *(plugin_text(modules[it], 2) for it in steps))
+    return page("entry.md.in", ", ".join(sources), body=body)
+
+
+ENTRIES = [*((it.kind, it.name) for it in plugins()), *(("role", it) for it in catalog.ROLES)]
 REFERENCE: dict[str, Callable[[], str]] = {
     "README.md": index_page,
     "errors.md": errors_page,
     "checks.md": checks_page,
     "variables.md": variables_page,
     **{path: partial(shared_options_page, name) for name, path in SHARED_PAGES.items()},
-    **{page_of(it.kind, it.name): partial(plugin_page, it) for it in plugins()},
-    **{page_of("role", it): partial(role_page, it) for it in catalog.ROLES},
-    **{page_of("playbook", it): partial(playbook_page, it) for it in catalog.PLAYBOOKS},
+    PLUGINS_PAGE: plugins_page,
+    **{page_of(*it): partial(entry_page, *it) for it in ENTRIES if has_own_page(*it)},
 }
 PAGES: dict[str, Callable[[], str]] = {
     **{f"docs/reference/{path}": render for path, render in REFERENCE.items()},

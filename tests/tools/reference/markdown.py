@@ -13,6 +13,7 @@ from typing import Any
 from antsibull_docs_parser import dom
 from antsibull_docs_parser.md import MDFormatter, to_md
 from antsibull_docs_parser.parser import Context, parse
+from tools.reference.homes import address_of
 from tools.reference.sources import COLLECTION, ROOT, Fields, fragment, paragraphs
 
 TEMPLATES = ROOT / "tests/tools/page_templates"
@@ -20,11 +21,6 @@ SHARED_PAGES = {"connection": "connection-options.md", "move": "switchover-optio
 """The doc fragments whose options have a page of their own."""
 TYPES = {"str": "string", "bool": "boolean", "int": "integer", "float": "number", "dict": "dictionary", "raw": "any"}
 ESCAPED_BAR = r"\|"
-
-
-def page_of(kind: str, name: str) -> str:
-    """Return the path of a page, relative to docs/reference."""
-    return f"{kind if kind in ('module', 'role', 'playbook') else 'plugin'}s/{name}.md"
 
 
 def table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
@@ -38,9 +34,9 @@ def blocks(*parts: str) -> str:
     return "\n\n".join(filter(None, parts))
 
 
-def section(heading: str, *parts: str) -> str:
+def section(heading: str, *parts: str, level: int = 2) -> str:
     """Render a section, or nothing if it has no content."""
-    return blocks(f"## {heading}", *parts) if any(parts) else ""
+    return blocks(f"{'#' * level} {heading}", *parts) if any(parts) else ""
 
 
 def page(template: str, source: str, **parts: str) -> str:
@@ -109,7 +105,7 @@ class Renderer(MDFormatter):
 
     def link(self, kind: str, name: str) -> str:
         """Link to the page of a module, plugin, role or playbook."""
-        return self._link(name, page_of(kind, name))
+        return self._link(name, address_of(kind, name))
 
     def _row(self, name: str, field: dict[str, Any]) -> tuple[str, str]:
         lines = [self.text(field["description"], "<br>"), *facts(field)]
@@ -123,7 +119,7 @@ class Renderer(MDFormatter):
     def _plugin(self, code: str, plugin: dom.PluginIdentifier | None, anchor: str = "") -> str:
         if plugin is None or not plugin.fqcn.startswith(COLLECTION):
             return f"`{code}`"
-        return self._link(code, page_of(plugin.type, plugin.fqcn.removeprefix(COLLECTION)) + anchor)
+        return self._link(code, address_of(plugin.type, plugin.fqcn.removeprefix(COLLECTION), anchor))
 
     def format_text(self, part: dom.TextPart) -> str:
         text = re.sub(r"([*<\[\\`])", r"\\\1", part.text)

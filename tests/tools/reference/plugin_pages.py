@@ -9,8 +9,9 @@ from collections.abc import Iterator
 
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard import catalog
 from tools.reference.guides import guide_link
-from tools.reference.markdown import NESTED, SHARED_PAGES, TOP, blocks, facts, page, page_of, section, table, type_of
-from tools.reference.sources import COLLECTION, Plugin, fragment, paragraphs
+from tools.reference.homes import PLUGINS_PAGE, page_of, title_of
+from tools.reference.markdown import NESTED, SHARED_PAGES, TOP, Renderer, blocks, facts, page, section, table, type_of
+from tools.reference.sources import COLLECTION, Plugin, fragment, paragraphs, plugins
 
 ANSIBLE = "https://docs.ansible.com/projects/ansible/latest/"
 ANSIBLE_FRAGMENTS = {
@@ -29,7 +30,7 @@ ATTRIBUTES = {
 SUPPORT = {"full": "yes", "partial": "partly", "none": "no"}
 
 
-def _options(plugin: Plugin) -> Iterator[str]:
+def _options(plugin: Plugin, renderer: Renderer) -> Iterator[str]:
     extended = plugin.doc.get("extends_documentation_fragment", ())
     own = dict(sorted(plugin.doc["options"].items(), key=lambda item: not item[1].get("required")))
     others = []
@@ -38,17 +39,17 @@ def _options(plugin: Plugin) -> Iterator[str]:
             shared = fragment(name)["options"]
             # An option that the plugin describes in its own words stays on its page.
             own = {key: it for key, it in own.items() if it["description"] != shared.get(key, {}).get("description")}
-            links = ", ".join(f"[`{option}`](../{target}#{option})" for option in shared)
-            others.append(f"the [{target.removesuffix('.md').replace('-', ' ')}](../{target}): {links}")
+            links = ", ".join(f"[`{option}`]({renderer.base}{target}#{option})" for option in shared)
+            others.append(f"the [{target.removesuffix('.md').replace('-', ' ')}]({renderer.base}{target}): {links}")
     others += [ANSIBLE_FRAGMENTS[name] for name in extended if not name.startswith(COLLECTION)]
-    yield NESTED.fields("Option", own)
+    yield renderer.fields("Option", own)
     yield from (f"It also takes {other}." for other in others)
 
 
-def _features(plugin: Plugin) -> Iterator[tuple[str, str, str]]:
+def _features(plugin: Plugin, renderer: Renderer) -> Iterator[tuple[str, str, str]]:
     for name, attribute in sorted(plugin.doc.get("attributes", {}).items()):
         general = [] if attribute["support"] != "full" else paragraphs(attribute["description"])
-        details = NESTED.text([*general, *paragraphs(attribute.get("details", []))], " ")
+        details = renderer.text([*general, *paragraphs(attribute.get("details", []))], " ")
         yield ATTRIBUTES.get(name, f"`{name}`"), SUPPORT.get(attribute["support"], attribute["support"]), details
 
 
@@ -58,26 +59,36 @@ def _see_also(plugin: Plugin) -> Iterator[str]:
         yield link + (f": {it['description']}" if "description" in it else "")
 
 
-def _bullets(items: list[str]) -> str:
-    return "\n".join(f"- {NESTED.text(item)}" for item in items)
+def _bullets(items: list[str], renderer: Renderer) -> str:
+    return "\n".join(f"- {renderer.text(item)}" for item in items)
 
 
-def plugin_page(plugin: Plugin) -> str:
-    """Render the page of a module or another plugin."""
-    body = blocks(
-        NESTED.text(plugin.doc["description"]),
-        guide_link(page_of(plugin.kind, plugin.name)),
-        section("Options", *_options(plugin)),
-        section("Examples", f"```yaml\n{plugin.examples}\n```"),
-        section("Ansible features", table(("Feature", "Supported", "Details"), _features(plugin))),
-        section("Requirements", _bullets(plugin.doc.get("requirements", []))),
-        section("Notes", _bullets(plugin.doc.get("notes", []))),
-        section("Return values", NESTED.fields("Key", plugin.returns)),
-        section("See also", _bullets(list(_see_also(plugin)))),
+def plugin_text(plugin: Plugin, level: int) -> str:
+    """Render a module or another plugin. With `level` 1 it begins a page, and with 2 it is a section of one."""
+    renderer = TOP if page_of(plugin.kind, plugin.name) == PLUGINS_PAGE else NESTED
+    parts = {
+        "Options": blocks(*_options(plugin, renderer)),
+        "Examples": f"```yaml\n{plugin.examples}\n```",
+        "Ansible features": table(("Feature", "Supported", "Details"), _features(plugin, renderer)),
+        "Requirements": _bullets(plugin.doc.get("requirements", []), renderer),
+        "Notes": _bullets(plugin.doc.get("notes", []), renderer),
+        "Return values": renderer.fields("Key", plugin.returns),
+        "See also": _bullets(list(_see_also(plugin)), renderer),
+    }
+    return section(
+        title_of(plugin.kind, plugin.name),
+        f"`{COLLECTION}{plugin.name}`: {plugin.doc['short_description']}.",
+        renderer.text(plugin.doc["description"]),
+        guide_link(plugin.kind, plugin.name, renderer.base or ""),
+        *(section(heading, text, level=level + 1) for heading, text in parts.items()),
+        level=level,
     )
-    kind = "inventory plugin" if plugin.kind == "inventory" else plugin.kind
-    summary = plugin.doc["short_description"]
-    return page("entry.md.in", plugin.source, name=plugin.name, kind=kind, summary=summary, body=body)
+
+
+def plugins_page() -> str:
+    """Render the page of the plugins that are no modules."""
+    texts = (plugin_text(it, 2) for it in plugins() if it.kind != "module")
+    return page(f"{PLUGINS_PAGE}.in", "the documentation in plugins/inventory, lookup and filter", body=blocks(*texts))
 
 
 def _shared_options(name: str) -> Iterator[str]:

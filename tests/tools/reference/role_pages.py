@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The pages of roles and playbooks, the page of shared variables, and the table in each role's README."""
+"""The texts on roles and playbooks, the page of shared variables, and the table in each role's README."""
 
 from __future__ import annotations
 
@@ -12,20 +12,22 @@ from ansible.module_utils.common.yaml import yaml_load
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.move_options import MOVE_OPTIONS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard import catalog
 from tools.reference.guides import guide_link
-from tools.reference.markdown import NESTED, TEMPLATES, TOP, Renderer, blocks, page, page_of, section, table
-from tools.reference.sources import RESULT, ROOT, Fields, entry_points, fragment, playbook, role_results
+from tools.reference.homes import guests_of, page_of, title_of
+from tools.reference.markdown import NESTED, TEMPLATES, TOP, Renderer, page, section, table
+from tools.reference.sources import COLLECTION, RESULT, ROOT, Fields, entry_points, fragment, playbook, role_results
 
 README_TABLE = re.compile(r"(<!-- BEGIN generated.*?-->\n).*?(<!-- END generated -->)", re.DOTALL)
 CONNECTION = (
     "Set `redis_ha_sentinels`, and any passwords and TLS settings, with the "
     "[connection variables](../connection-options.md). The [shared variables](../variables.md) also apply."
 )
-READ_ONLY_PLAYBOOKS = {
+PLAYBOOK_VARIABLES = {
     "status": [f"redis_ha_{it}" for it in ("master_name", "fail_on", "min_sentinels", "max_lag_bytes", "delegate_to")],
     "history": ["failover_history_file", "redis_ha_master_name"],
+    "fleet": list(catalog.FLEET_PLAY_VARIABLES),
     "fleet_report": ["fleet_hosts", "report_title", "report_directory", "report_name", "report_formats"],
 }
-"""The variables of the playbooks that do not run a whole role."""
+"""The variables of playbooks that the tables of their roles do not cover."""
 
 
 def _own_variables(role: str, entry: str = "main") -> Fields:
@@ -45,17 +47,22 @@ def _shared_variables() -> Fields:
     return {**yaml_load((TEMPLATES / "variables.yml").read_text()), **of_switchovers, **others}
 
 
-def _with_short_names(fields: Fields, playbook_name: str = "") -> Fields:
-    short = catalog.short_names(playbook_name)
+def _with_short_names(fields: Fields, role: str = "") -> Fields:
+    """Add the names that the playbooks accept. A role's variable also gets that of the shared one behind it."""
+    short = dict(catalog.short_names())
+    if main_playbook(role):
+        short |= {f"{role}_{option}": option for option in catalog.COMMON_PLAYBOOK_OPTIONS}
     return {name: {**field, "short_name": short.get(name)} for name, field in fields.items()}
 
 
-def _links(kind: str, names: Iterable[str], renderer: Renderer = NESTED) -> str:
-    return ", ".join(renderer.link(kind, name) for name in names)
+def _links(kind: str, names: Iterable[str]) -> str:
+    return ", ".join(NESTED.link(kind, name) for name in names)
 
 
-def _playbooks_of(role: str) -> list[str]:
-    return [name for name, it in catalog.PLAYBOOKS.items() if name not in READ_ONLY_PLAYBOOKS and it.roles[0] == role]
+def main_playbook(role: str) -> str:
+    """Return the playbook that runs a role, or nothing if it has none."""
+    names = guests_of(page_of("role", role), "playbook")
+    return next((name for name in names if name == role or name in catalog.CHANGING), "")
 
 
 def _inner_roles(role: str) -> str:
@@ -68,11 +75,13 @@ def _switchover_variables(role: str) -> list[str]:
 
 
 def _role_sections(role: str) -> Iterator[str]:
-    variables = _with_short_names(_own_variables(role))
+    variables = _with_short_names(_own_variables(role), role)
     switchover = {name: variables.pop(name) for name in _switchover_variables(role)}
     connection = CONNECTION if "redis_ha_sentinels" in catalog.specs(role) else ""
     readme = (ROOT / f"roles/{role}/README.md").read_text()
-    yield section("Example", *re.findall(r"^```yaml\n.*?^```$", readme, re.MULTILINE | re.DOTALL))
+    if main_playbook(role):
+        yield playbook_text(main_playbook(role))
+    yield section("Example for the role", *re.findall(r"^```yaml\n.*?^```$", readme, re.MULTILINE | re.DOTALL))
     yield section("Variables", connection, _inner_roles(role), NESTED.fields("Variable", variables))
     yield section("Switchover settings", NESTED.fields("Variable", switchover))
     yield section("Results", NESTED.fields("Variable", role_results(role)))
@@ -82,18 +91,19 @@ def _role_sections(role: str) -> Iterator[str]:
             yield section(f"With `tasks_from: {name}`", NESTED.text(entry["description"]), fields)
 
 
-def role_page(role: str) -> str:
-    """Render the page of a role."""
+def role_text(role: str) -> str:
+    """Render a role with the playbook that runs it. The two have the same variables."""
     main = entry_points(role)["main"]
-    playbooks = _links("playbook", _playbooks_of(role))
-    body = blocks(
+    titles = {"": "", role: " and playbook"}
+    name = main_playbook(role)
+    return section(
+        title_of("role", role) + titles.get(name, f" and {name} playbook"),
+        f"`{COLLECTION}{role}`: {main['short_description']}.",
         NESTED.text([text for text in main["description"] if not RESULT.fullmatch(text)]),
-        playbooks and f"To run it without writing a play, use the playbook {playbooks}.",
-        guide_link(page_of("role", role)),
+        guide_link("role", role),
         *_role_sections(role),
+        level=1,
     )
-    source = f"roles/{role}/meta/argument_specs.yml, the role's README"
-    return page("entry.md.in", source, name=role, kind="role", summary=main["short_description"], body=body)
 
 
 def _summaries(fields: Fields) -> Fields:
@@ -107,50 +117,32 @@ def role_readme(role: str) -> str:
     return README_TABLE.sub(lambda found: f"{found[1]}\n{variables}\n\n{found[2]}", readme)
 
 
-def _under_shared_names(role: str) -> Fields:
-    """Summarize a role's variables, each under its `redis_ha_` name if it has one."""
-    fields = {}
-    for name, field in _own_variables(role).items():
-        option = name.removeprefix(f"{role}_")
-        key = f"redis_ha_{option}" if option in catalog.COMMON_ROLE_OPTIONS else name
-        summary, *details = field["description"]
-        limits = [text for text in details if text.startswith(f"C({key})")]
-        fields[key] = {**field, "description": [summary.replace(f" Defaults to C({key}).", ""), *limits]}
-    return fields
-
-
-def _playbook_variables(name: str) -> Iterator[str]:
+def _playbook_variables(name: str) -> Fields:
     known = _shared_variables() | {key: it for role in catalog.ROLES for key, it in _own_variables(role).items()}
-    if name in READ_ONLY_PLAYBOOKS:
-        known["failover_history_file"] = {"description": ["The file to read, on the controller."], "type": "path"}
-        fields = {key: known[key] for key in READ_ONLY_PLAYBOOKS[name]}
-    else:
-        role = catalog.PLAYBOOKS[name].roles[0]
-        fields = {key: known[key] for key in catalog.FLEET_PLAY_VARIABLES if name == "fleet"}
-        fields |= _under_shared_names(role)
-        yield f"The playbook runs the role {NESTED.link('role', role)}, whose page has more on each variable."
-        yield _inner_roles(role)
-    short = catalog.short_names(name)
-    for key in short.keys() & fields.keys():
-        fields[key] = {**fields[key], "description": [*fields[key]["description"], f"B(Full name:) C({key})"]}
-    yield NESTED.fields("Variable", {short.get(key, key): field for key, field in fields.items()})
+    known["failover_history_file"] = {"description": ["The file to read, on the controller."], "type": "path"}
+    return _with_short_names({key: known[key] for key in PLAYBOOK_VARIABLES.get(name, ())})
 
 
-def playbook_page(name: str) -> str:
-    """Render the page of a playbook."""
+def playbook_text(name: str) -> str:
+    """Render the section on a playbook."""
     header = playbook(name)
     summary, *description = header.paragraphs
-    how = "Pass these with `-e`, or set them in the inventory under their [full names](../variables.md#short-names)."
-    if name not in ("history", "fleet_report"):
-        how += " `sentinels`, passwords and TLS settings are [connection options](../connection-options.md)."
-    body = blocks(
-        *description,
-        guide_link(page_of("playbook", name)),
-        section("Usage", "\n".join(["```text", *header.commands, "```"])),
-        section("Variables", how, *_playbook_variables(name)),
+    role = next((it for it in catalog.ROLES if main_playbook(it) == name), "")
+    variables = f"It takes [the variables of the role {role}](#variables)." if role else ""
+    how = (
+        "Pass variables with `-e`, under their [short or full names](../variables.md#short-names), or set them in the "
+        "inventory under their full names."
     )
-    source = f"the comment at the top of playbooks/{name}.yml, the roles' argument specs"
-    return page("entry.md.in", source, name=name, kind="playbook", summary=summary.rstrip("."), body=body)
+    if name == "status":
+        how += " `sentinels`, passwords and TLS settings are [connection options](../connection-options.md)."
+    return section(
+        title_of("playbook", name),
+        "" if role else f"`{COLLECTION}{name}`: {summary}",
+        "\n".join(["```text", *header.commands, "```"]),
+        *description,
+        f"{variables} {how}".strip(),
+        NESTED.fields("Variable", _playbook_variables(name)),
+    )
 
 
 def variables_page() -> str:
