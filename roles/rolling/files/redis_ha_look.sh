@@ -9,19 +9,17 @@ export LC_ALL=C
 # If a server runs in a container, the PID that it reports may be another process on the host.
 is_server() { head -c 200 "/proc/$1/cmdline" 2>/dev/null | tr '\0' ' ' | cut -d' ' -f1 | grep -qE 'redis|valkey'; }
 property() { printf '%s\n' "$unit" | sed -n "s/^$1=//p"; }
-dpkg_status() { dpkg-query -W -f '${Status}' -- "$1" 2>/dev/null; }
 
-# Like Ansible's module service, it accepts a unit of systemd or an init script. A masked unit cannot be restarted.
+# Like Ansible's module service, it accepts a unit of systemd or an init script. A masked unit cannot be restarted,
+# and neither can the init script of a removed package, which is no longer executable.
 ask_service() {
-    unit=$(systemctl show -p Id,LoadState,ActiveState,SubState,UnitFileState,MainPID,SourcePath -- "$1" 2>/dev/null)
+    unit=$(systemctl show -p Id,LoadState,ActiveState,SubState,UnitFileState,MainPID -- "$1" 2>/dev/null)
     case $(property LoadState) in
-        '') [ -e "/etc/init.d/${1%.service}" ] || [ -e "/etc/init/$1.conf" ] || [ -e "/etc/service/$1" ] || return ;;
+        '') [ -x "/etc/init.d/${1%.service}" ] || [ -e "/etc/init/$1.conf" ] || [ -e "/etc/service/$1" ] || return ;;
         masked) echo "systemd yes" && return ;;
-        not-found) echo "systemd yes" && [ -e "/etc/init.d/$1" ] || return ;;
+        not-found) echo "systemd yes" && [ -x "/etc/init.d/$1" ] || return ;;
         *) echo "systemd yes" ;;
     esac
-    # A removed package leaves its init script, which does nothing.
-    case "$(property SourcePath) $(dpkg_status "${1%.service}")" in /etc/init.d/*config-files) return ;; esac
     echo "service $1"
     echo "unit $1 $(property Id | sed 's/\.service$//')"
     case $(property ActiveState)/$(property SubState) in inactive/* | failed/* | */auto-restart*) echo "stopped $1" ;; esac
@@ -59,7 +57,7 @@ ask_servers() {
 
 ask_package() {
     if [ -s /var/lib/dpkg/status ]; then
-        case $(dpkg_status "$1") in
+        case $(dpkg-query -W -f '${Status}' -- "$1" 2>/dev/null) in
             hold*) echo "held $1" ;;
             *' installed') ;;
             *) if apt-cache show -- "$1" >/dev/null 2>&1; then echo "no_package $1"; else echo "unlisted $1"; fi ;;

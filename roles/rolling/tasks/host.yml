@@ -3,7 +3,8 @@
 
 ---
 # What happens to one host, from top to bottom. With rolling_serial, a batch of hosts takes each step together.
-# The first failure on any of them sends them all to "rescue", and no further host is begun.
+# The first failure on any of them sends them all to "rescue", and no further host is begun. If the last of them
+# becomes unreachable, Ansible runs no further task, and the summary is printed as it exits.
 - name: Read the options for this host
   redis_ha.sentinel.guard:
     role: rolling
@@ -44,11 +45,12 @@
         steps: [copy_to_drain]
       <<: *once_for_the_batch
 
-    - name: Copy redis.conf
+    - name: Copy redis.conf, or only make sure that it names the master
       ansible.builtin.import_tasks: redis_ha_edits.yml
       vars:
         __rolling_action: copy_or_set_role
 
+    # Sentinel promotes a cordoned node last. If the run stops, the cordon stays.
     - name: "{{ 'Cordon the host, and move any master off it' if __rolling_options.cordon | default(false) else 'Move any master off the host' }}"
       redis_ha.sentinel.rolling_steps:
         steps: [drain, put_back_with_role]
@@ -86,7 +88,8 @@
         steps: [prove, check_takeover, copy_to_uncordon]
       <<: *once_for_the_batch
 
-    - name: Lift the run's cordon, and take its role out of a read-only redis.conf
+    # If the node may not write its redis.conf, the run has written the node's role there for the restart.
+    - name: Lift the run's cordon, and restore a read-only redis.conf
       ansible.builtin.include_tasks: redis_ha_uncordon.yml
       when: __rolling_visit.has_cleanup
 
@@ -111,7 +114,7 @@
       throttle: 1
       register: rolling_result
 
-    - name: Open the maintenance window
+    - name: Reset the results that the report reads
       ansible.builtin.import_role:
         name: redis_ha.sentinel.window
 

@@ -34,7 +34,6 @@ __rolling_asked:
   now: "{{ __rolling_now }}"
   not_after: "{{ __rolling_options.not_after }}"
   cordon: "{{ __rolling_options.cordon }}"
-  rewrite_config: "{{ __rolling_options.rewrite_config }}"
   resume: "{{ __rolling_options.resume }}"
   resume_with_new_hosts: "{{ __rolling_options.resume_with_new_hosts }}"
   state_path: "{{ __rolling_path }}"

@@ -86,8 +86,8 @@ def test_supervised_node_is_refused_and_the_result_names_what_the_users_list_lea
     with Site(workspace, SUPERVISOR) as site:
         before = site.processes()
         node = f"{site.b.address}:6379"
-        # The package's init script stays, and its unit looks active.
-        site.b.run("dpkg --remove redis-server; systemctl daemon-reload; systemctl start redis-server")
+        # The package's init script stays.
+        site.b.run("dpkg --remove redis-server")
         refused = roll(site, "restart", check=True)
         assert refused.message.startswith(
             "On redis-a, redis-b, redis-c, no unit of systemd was found that restarts the server on port 6379 "
@@ -155,23 +155,25 @@ def test_node_on_a_full_disk_is_named_and_not_killed_and_a_slow_save_is_awaited(
         assert starts_since(site, before) == {("redis-b", 6379): 1, ("redis-b", 26379): 1}
 
 
-@pytest.mark.ci
-def test_former_master_in_a_folder_of_root_restarts_as_a_replica_and_gets_its_file_back(workspace):
+@pytest.mark.parametrize("rewrite_config", [True, False])
+def test_former_master_in_a_folder_of_root_restarts_as_a_replica_and_gets_its_file_back(workspace, rewrite_config):
     with Site(workspace) as site:
-        # The group may write, but the node is not in it.
-        site.a.run("chown root:root /etc/redis; chmod 775 /etc/redis; mv /etc/redis/sentinel.conf /var/lib/redis")
-        site.a.run("ln -s /var/lib/redis/sentinel.conf /etc/redis/sentinel.conf")
-        site.a.write(
-            "/etc/systemd/system/redis-sentinel.service.d/file.conf",
-            "[Service]\nExecStart=\n"
-            "ExecStart=/usr/bin/redis-sentinel /var/lib/redis/sentinel.conf --supervised systemd --daemonize no\n",
-        )
-        site.a.run("systemctl daemon-reload; systemctl restart redis-sentinel")
+        for host in site.hosts:
+            host.write(
+                "/etc/systemd/system/redis-sentinel.service.d/file.conf",
+                "[Service]\nExecStart=\n"
+                "ExecStart=/usr/bin/redis-sentinel /var/lib/redis/sentinel.conf --supervised systemd --daemonize no\n",
+            )
+            host.run(
+                "systemctl daemon-reload; systemctl stop redis-sentinel; mv /etc/redis/sentinel.conf /var/lib/redis"
+            )
+            # The group may write, but the node is not in it.
+            host.run("chown root:root /etc/redis; chmod 775 /etc/redis; systemctl start redis-sentinel")
         site.wait_until_healthy()
         file = site.a.read("/etc/redis/redis.conf")
-        run = roll(site, "restart", rolling_hosts="redis-a")
+        run = roll(site, "restart", rolling_hosts="redis-a", rewrite_config=rewrite_config)
         assert run.succeeded, run.stdout
         since_the_restart = site.a.read("/var/log/redis/redis-server.log").rpartition("Redis is starting")[2]
         assert ("Connecting to MASTER" in since_the_restart, "REPLICAOF" in since_the_restart) == (True, False)
         assert site.a.read("/etc/redis/redis.conf") == file
-        assert ("second master" in run.stdout, "No acknowledged write was lost." in run.stdout) == (False, True)
+        assert ("may restart as" in run.stdout, "No acknowledged write was lost." in run.stdout) == (False, True)

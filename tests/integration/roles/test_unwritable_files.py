@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 
 import pytest
@@ -62,7 +63,6 @@ def test_printed_failback_keeps_config_rewrite_when_some_configs_are_writable(de
 
 @pytest.mark.parametrize("is_remedied", [False, True], ids=["read-only", "made writable, as the warning says"])
 def test_rolling_maintenance_on_read_only_files_warns_and_loses_no_write(is_remedied, workspace, tmp_path):
-    """With rewrite_config=false, the run does not write a role into such a file either."""
     with (
         Deployment(host=("127.0.0.1", "127.0.0.2", "127.0.0.3"), down_after_ms=20_000) as three,
         read_only_files(three, LAYOUTS[0]),
@@ -74,9 +74,11 @@ def test_rolling_maintenance_on_read_only_files_warns_and_loses_no_write(is_reme
         old, files = three.master(), {node: node.config_path.read_text() for node in three.nodes()}
         for node in three.nodes() if is_remedied else ():
             allow_rewrite(node)
+        # Root could write the role itself, but does not replace a link.
+        for node in () if is_remedied or os.geteuid() else three.nodes():
+            node.config_path.symlink_to(node.config_path.rename(node.config_path.with_name("linked.conf")))
         inventory, environment = managed_inventory(tmp_path, three, restarter.url)
         given = {"sentinels": three.sentinel_addresses, "rolling_maintenance_tasks": "restart"}
-        given["rewrite_config"] = is_remedied
         run = workspace.run(
             "redis_ha.sentinel.rolling_maintenance",
             given,

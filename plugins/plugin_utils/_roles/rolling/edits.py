@@ -14,7 +14,7 @@ from __future__ import annotations
 import shlex
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, Callable
 
 from ....module_utils._model.abridged import abridged
 from ..._common.results import NOT_KNOWN_WHY
@@ -67,11 +67,11 @@ class Answer:
 
 
 def calls(
-    action: str, nodes: Iterable[Node], hosts: Collection[str], with_role: Collection[str] = ()
+    action: str, nodes: Iterable[Node], hosts: Collection[str], with_role: Callable[[Node], bool] | None = None
 ) -> list[dict[str, str]]:
     """Build one call of redis_ha_pending_edits.sh for each of ``hosts``, covering the config files of its ``nodes``.
 
-    On the hosts in ``with_role``, the script also writes each node's current replication role into its file.
+    For the nodes that ``with_role`` selects, the script also writes the current replication role into the file.
 
     The script protects redis.conf edits that await a restart from CONFIG REWRITE. ``action`` is ``look`` (inspect the
     files), ``copy`` (back them up), ``put_back`` (restore them), or ``set_role`` (both, if nothing happens between).
@@ -80,7 +80,7 @@ def calls(
     for node in nodes:
         if node.host in hosts and node.config_file:
             host, _colon, port = node.follows.rpartition(":")
-            master = f"{host.strip('[]')} {port}" if host and node.host in with_role else ""
+            master = f"{host.strip('[]')} {port}" if host and with_role and with_role(node) else ""
             words.setdefault(node.host, [action]).extend([node.config_file, str(node.process.pid), master])
     return [
         {"host": host, "action": action, "arguments": shlex.join(them), "files": abridged(them[1::3])}
@@ -97,32 +97,32 @@ def checksums(answers: Iterable[Answer]) -> dict[str, str]:
     return {f"{answer.item.host}:{file}": checksum for answer in answers for checksum, file in answer.pairs("kept")}
 
 
-def survey(answers: Sequence[Answer], hosts: Sequence[str], writes_roles: bool) -> tuple[dict[str, Any], list[str]]:
+def survey(answers: Sequence[Answer], hosts: Sequence[str]) -> tuple[dict[str, Any], list[str]]:
     """Work out on which ``hosts`` edits of redis.conf can be protected from CONFIG REWRITE.
 
     ``answers`` are the results of inspecting the files with the script. Return a dictionary with those ``hosts``,
-    ``are_copied`` (whether a killed run has left backups) and the hosts on which a read-only file is ``lent`` a role
+    ``are_copied`` (whether a killed run has left backups) and, by host, the read-only files that are ``lent`` a role
     for the restart. Also return the lines to print in the plan.
     """
     out_of_reach = {answer.item.host for answer in answers if answer.failure or not answer.pairs("kept")}
     return {
         "hosts": [host for host in hosts if out_of_reach.isdisjoint((host, ""))],
         "are_copied": any(answer.files("copied") for answer in answers),
-        "lent": [answer.item.host for answer in answers if answer.files("lendable")],
-    }, [f"{answer.where}: {line}" for answer in answers for line in _findings(answer, writes_roles)]
+        "lent": {answer.item.host: files for answer in answers if (files := answer.files("lendable"))},
+    }, [f"{answer.where}: {line}" for answer in answers for line in _findings(answer)]
 
 
-def _without_role(answer: Answer, writes_roles: bool) -> list[str]:
+def _without_role(answer: Answer) -> list[str]:
     """Return the files into which neither the node nor the run writes the node's role."""
-    return [file for file in answer.files("read_only") if not (writes_roles and file in answer.files("lendable"))]
+    return [file for file in answer.files("read_only") if file not in answer.files("lendable")]
 
 
-def _findings(answer: Answer, writes_roles: bool) -> Iterator[str]:
+def _findings(answer: Answer) -> Iterator[str]:
     read_only = answer.files("read_only")
     kept = [file for _checksum, file in answer.pairs("kept")]
     if writable := [file for file in kept if file not in read_only]:
         yield f"keeps any pending edits of {', '.join(writable)}"
-    unsaved = _without_role(answer, writes_roles)
+    unsaved = _without_role(answer)
     if lent := [file for file in read_only if file not in unsaved]:
         yield f"the server may not replace {', '.join(lent)}, so the run writes its role there until the host is done"
     if unsaved:
@@ -140,11 +140,9 @@ def _findings(answer: Answer, writes_roles: bool) -> Iterator[str]:
         yield f"cannot keep pending edits of its configuration, so a switchover may erase them: {why}"
 
 
-def unsaved_role_warnings(
-    groups: Iterable[MasterGroup], answers: Iterable[Answer], hosts: Sequence[str], writes_roles: bool
-) -> list[str]:
+def unsaved_role_warnings(groups: Iterable[MasterGroup], answers: Iterable[Answer], hosts: Sequence[str]) -> list[str]:
     """Warn if a node on one of ``hosts`` has no configuration file, or one that nobody writes its role into."""
-    found = {answer.item.host for answer in answers if _without_role(answer, writes_roles)}
+    found = {answer.item.host for answer in answers if _without_role(answer)}
     # A node that does not answer reports neither a file nor a process.
     found |= {node.host for group in groups for node in group.nodes if node.process.pid and not node.config_file}
     affected = [host for host in hosts if host in found]

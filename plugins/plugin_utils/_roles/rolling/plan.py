@@ -89,7 +89,6 @@ class PlanInput:
     min_replicas: int
     give_back: bool
     cordon: bool
-    rewrite_config: bool
     resume: bool
     resume_with_new_hosts: bool
     waivers: Names
@@ -149,7 +148,7 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         doubts.append(f"A real run cannot write the state file {inputs.state_path}. Create its folder.")
     sentinels = sorted({sentinel.address for group in groups for sentinel in group.sentinels})
     in_turn = [host for batch in order for host in batch]
-    unsaved_roles = unsaved_role_warnings(groups, inputs.answers, in_turn, inputs.rewrite_config)
+    unsaved_roles = unsaved_role_warnings(groups, inputs.answers, in_turn)
     units = {it.address: look.own_unit(it) for look in inputs.looks.values() for it in look.servers}
     record = replace(
         record,
@@ -160,7 +159,7 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         asked_sentinels=_normalize_sentinels(inputs.sentinels),
         blocked_before=_list_blocked_before(inputs, groups, record),
     )
-    edits, edit_lines = survey(inputs.answers, wanted, inputs.rewrite_config)
+    edits, edit_lines = survey(inputs.answers, wanted)
     edit_lines += left_out(groups, wanted, left)
     warnings = [*_warn_of_failing_starts(inputs), *refused_writes(inputs.masters, groups, in_turn)]
     warnings += [*warn_of_unmatched_sentinels(groups), *(repair.warning for repair in repairs)]

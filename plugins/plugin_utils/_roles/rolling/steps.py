@@ -174,8 +174,7 @@ class Steps:
             if not self.options["cordon"] and not any(group.master_on(batch) for group in groups):
                 # Nothing will rewrite these files. They only need their roles, which one call writes.
                 nodes = (node for group in groups for node in group.on(batch))
-                with_role = batch if self.options["rewrite_config"] else ()
-                self.calls = calls("set_role", nodes, self.seen["edits"].get("hosts") or (), with_role)
+                self.calls = calls("set_role", nodes, self.seen["edits"].get("hosts") or (), self._needs_role)
                 del self.seen["put_back"]
 
     def _copy_to_uncordon(self) -> None:
@@ -204,11 +203,16 @@ class Steps:
         The nodes on those hosts restart next, and an edited file may name a stale role even if nothing has rewritten
         the file.
         """
-        if self.seen.get("put_back") and self.options["rewrite_config"]:
+        if self.seen.get("put_back"):
             follows = {node.address: node.follows for group in self._read_groups_anew() for node in group.nodes}
             nodes = (parse(Node, it, follows=follows.get(it["address"], "")) for it in self.seen["copied"])
-            self.seen["put_back"] = calls("put_back", nodes, self.seen["edits"]["hosts"], self.seen["batch"])
+            self.seen["put_back"] = calls("put_back", nodes, self.seen["edits"]["hosts"], self._needs_role)
         self._put_back()
+
+    def _needs_role(self, node: Node) -> bool:
+        """Return whether to write a node's role into its file. A read-only file only borrows it, so it always may."""
+        is_lent = node.config_file in self.seen["edits"].get("lent", {}).get(node.host, ())
+        return node.host in self.seen["batch"] and (is_lent or bool(self.options["rewrite_config"]))
 
     def _read_groups_anew(self) -> list[MasterGroup]:
         topology = parse(Topology, self.run_module("topology_info", {}))

@@ -1191,7 +1191,7 @@ def test_plan_checks_selected_hosts_and_reports_where_pending_config_edits_are_k
         answer("redis-3", rc=None, msg="Missing sudo password"),
     ]
     found = plan(asked(with_files(), answers=answers))
-    assert found["edits"] == {"hosts": ["redis-1"], "are_copied": False, "lent": []}
+    assert found["edits"] == {"hosts": ["redis-1"], "are_copied": False, "lent": {}}
     assert found["lines"][3] == "redis-1: keeps any pending edits of /a"
     assert found["lines"][4].startswith(
         "redis-1: the included files have no effect on hz, which an earlier CONFIG REWRITE"
@@ -1236,6 +1236,15 @@ def test_config_backup_and_role_update_share_one_call_without_drain_or_cordon() 
     assert [(it["action"], it["arguments"].endswith("6379'")) for it in steps.calls] == [("set_role", True)]
     steps.run("put_back_with_role")
     assert steps.calls == []
+
+
+@pytest.mark.parametrize("is_lent", [False, True])
+def test_without_rewrite_config_only_a_read_only_file_gets_a_role_for_the_restart(is_lent: bool) -> None:
+    steps = steps_with_files("redis-2")
+    steps.options = {"cordon": False, "rewrite_config": False}
+    steps.seen["edits"]["lent"] = {"redis-2": ["/etc/my redis.conf"]} if is_lent else {}
+    steps.run("copy_to_drain")
+    assert ([it["arguments"].endswith("6379'") for it in steps.calls], steps.has_cleanup()) == ([is_lent], is_lent)
 
 
 def test_headline_warns_of_node_that_restarted_as_second_master() -> None:
