@@ -11,6 +11,3 @@ redis-8.0: {suite: trixie, packages: redis-server}
 redis-8.2-valkey-8.1: {suite: trixie, packages: valkey-server, programs: redis-8.2}
 # A host that Ansible reaches as at a real site.
 redis-7.0-ssh: {suite: bookworm, packages: redis-server openssh-server sudo}
-# A host whose servers run as the services of Debian's packages, and which has sshd and sudo.
-redis-7.0-services: {suite: bookworm, packages: redis-server redis-sentinel openssh-server sudo openssl python3-apt}
-valkey-8.1-services: {suite: trixie, packages: valkey-server valkey-sentinel openssh-server sudo openssl python3-apt}

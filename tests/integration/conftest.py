@@ -62,6 +62,8 @@ FOR_ANY_PROCESS = tuple(
 PARTS = tuple(
     HERE + beginning
     for beginning in (
+        "hosts/test_examples.py::TestPlain",
+        "hosts/test_examples.py::TestSecure",
         "pages/test_commands.py::test_documented_shell_commands_succeed_on_real_deployment[README.md",
         "pages/test_commands.py::test_documented_shell_commands_succeed_on_real_deployment[docs/",
         "roles/test_failover.py::TestConfirmation",

@@ -54,7 +54,7 @@ from lab.signals import install_signal_handlers, interruptible
 
 ROOT = Path(__file__).resolve().parents[2]
 IN_PARALLEL = ("--workers=3", "--continue-on-failure")
-LONGEST = ("examples", "site", "rolling_maintenance", "partition", "failover", "passwords", "precheck_refuses")
+LONGEST = ("site", "rolling_maintenance", "partition", "failover", "passwords", "precheck_refuses")
 """These scenarios start first because they take longest. They mostly wait, so the others run beside them."""
 _END_S = 20
 _SHOWN_LINES = 40

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The procedures of docs/guides/configuration.md, and the first play of docs/guides/own-play.md. molecule/examples runs all plays of examples/."""
+"""The procedures of docs/guides/configuration.md, and the first play of docs/guides/own-play.md. hosts/test_examples.py runs all plays of examples/."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The safeguards of the plays in examples/, on local servers. molecule/examples runs the plays on Debian's packages."""
+"""The safeguards of the plays in examples/, on local servers. hosts/test_examples.py runs the plays on Debian's packages."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A copy of examples/ for the hosts of molecule/examples. Only its inventory is changed. The lab itself goes through Docker."""
+"""A copy of examples/ for real hosts. Only its inventory is changed."""
 
 from __future__ import annotations
 
@@ -13,7 +13,6 @@ import shutil
 import signal
 import subprocess
 from collections.abc import Callable, Iterator, Sequence
-from pathlib import Path
 from typing import Any
 
 import redis
@@ -21,8 +20,9 @@ import redis
 from lab.background import BackgroundThread
 from lab.checkout import CHECKOUT
 from lab.clients.recorder import Access, Recorder
-from lab.containers.docker_cli import COMMAND_TIMEOUT_S
 from lab.errors import LabError
+from lab.hosts.image import USER
+from lab.hosts.network import Network
 from lab.runners.playbooks import Workspace
 from lab.servers.certificates import Certificates, make_certificates
 from lab.sites.ssh_site import SECRET, wait_until
@@ -30,13 +30,11 @@ from lab.sites.ssh_site import SECRET, wait_until
 COMMAND = "ansible-playbook -i inventory --vault-password-file ~/.vault-password"
 DOWN_AFTER_MS = 30_000
 SENTINEL_PASSWORD = f"{SECRET}sentinels"
-_LET_IN = """
-useradd --create-home --password '*' deploy
-echo 'deploy ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/deploy
-mkdir -p /run/sshd /home/deploy/.ssh /srv/packages
-cat >/home/deploy/.ssh/authorized_keys
-/usr/sbin/sshd -o UsePAM=no
-rm -f /etc/apt/sources.list.d/*
+# The team's repository takes the place of the image's, which offers an upgrade from the start.
+_PREPARE = """
+systemctl disable --now {flavor}-server {flavor}-sentinel
+rm -f /var/lib/{flavor}/*
+mkdir /srv/packages /etc/{flavor}/tls
 echo 'deb [trusted=yes] file:/srv/packages ./' >/etc/apt/sources.list
 """
 _PUBLISH = """
@@ -48,26 +46,15 @@ dpkg-deb --build tree chore.deb
 {{ cat tree/DEBIAN/control; echo "Filename: ./chore.deb\\nSize: $(stat -c %s chore.deb)\\nSHA256: $(sha256sum chore.deb | cut -c-64)"; }} >Packages
 [ {version} != 1 ] || dpkg --install chore.deb
 """
-# The image has Redis' names beside Valkey's, which would hide a name that the plays have hard-coded.
-_ONLY_VALKEY = """
-userdel redis
-rm -r /usr/local/bin/redis-* /etc/redis /run/redis /var/lib/redis /var/log/redis
-"""
-# A container cannot reboot. This `shutdown` restarts the servers, and `cat` then shows Ansible a new boot id.
-# The time of the last boot cannot change, so the new kernel is removed instead.
-_FAKE_REBOOT = """
-install /dev/stdin /usr/sbin/shutdown <<'END'
-#!/bin/sh
-service {flavor}-server restart; service {flavor}-sentinel restart
-rm /boot/vmlinuz-*
-echo rebooted >>/srv/boots
-END
-install /dev/stdin /usr/local/bin/cat <<'END'
-#!/bin/sh
-[ "$1" != /proc/sys/kernel/random/boot_id ] || set -- /srv/boots
-exec /bin/cat "$@"
-END
-echo booted >/srv/boots
+# systemd would start the server again at once, and Sentinel would see nothing.
+_KILL_FOR_GOOD = """
+mkdir -p /run/systemd/system/{unit}.service.d
+printf '[Service]\\nRestart=no\\n' >/run/systemd/system/{unit}.service.d/stay-down.conf
+systemctl daemon-reload
+systemctl kill --signal=KILL {unit}
+until systemctl --quiet is-failed {unit}; do sleep 0.1; done
+rm -r /run/systemd/system/{unit}.service.d
+systemctl daemon-reload
 """
 
 
@@ -77,27 +64,27 @@ class ExampleSite:
     A secure one runs Redis, with TLS, an aclfile and a delegate. The other one runs Valkey.
     """
 
-    def __init__(self, workspace: Workspace, nodes: Sequence[str], sentinels: Sequence[str], is_secure: bool) -> None:
+    def __init__(
+        self, workspace: Workspace, network: Network, nodes: Sequence[str], sentinels: Sequence[str], is_secure: bool
+    ) -> None:
         self.workspace, self.folder = workspace, workspace.folder
         self.nodes, self.sentinels = tuple(nodes), tuple(sentinels)
-        self.addresses = {host: json.loads(os.environ["LAB_HOSTS"])[host] for host in (*nodes, *sentinels)}
+        self._network = network
+        self.hosts = {host.name: host for host in network.boot(*dict.fromkeys((*nodes, *sentinels)))}
+        self.addresses = {name: host.address for name, host in self.hosts.items()}
         self.password = f"{SECRET}the-first-day"
         self.flavor = "redis" if is_secure else "valkey"
         self.conf = f"/etc/{self.flavor}/{self.flavor}.conf"
         self.tls: Certificates | None = None
         self.renewed: Certificates | None = None
-        # The path of a socket may have about a hundred characters.
-        self._sockets = self.folder.parent / f"ssh-{nodes[0]}"
         self._environment = {
             "ANSIBLE_REMOTE_TMP": "~/.ansible/tmp",
-            "ANSIBLE_SSH_CONTROL_PATH_DIR": str(self._sockets),
+            "ANSIBLE_SSH_CONTROL_PATH_DIR": str(network.control_sockets),
         }
         shutil.copytree(CHECKOUT / "examples", self.folder, dirs_exist_ok=True)
-        workspace.type("ssh-keygen -q -t ed25519 -N '' -f key && echo sesame >~/.vault-password")
+        workspace.type("echo sesame >~/.vault-password")
         for host in self.addresses:
-            self.on(host, _LET_IN, (self.folder / "key.pub").read_text())
-            self.on(host, "mkdir /etc/redis/tls" if is_secure else _ONLY_VALKEY)
-            self.on(host, _FAKE_REBOOT.format(flavor=self.flavor))
+            self.on(host, _PREPARE.format(flavor=self.flavor))
         self.publish_package(1)
         if is_secure:
             self._give_certificates()
@@ -111,6 +98,8 @@ class ExampleSite:
         files = {"ca.crt": self.tls.ca, "server.crt": self.tls.server.cert, "server.key": self.tls.server.key}
         files |= {"ansible.crt": self.tls.client.cert, "ansible.key": self.tls.client.key}
         for host in self.addresses:
+            # The modules read these files without become, and Debian lets only the group redis into their folder.
+            self.on(host, f"usermod --append --groups redis {USER}")
             for name, path in files.items():
                 self.on(host, f"cat >/etc/redis/tls/{name}", path.read_text())
 
@@ -138,7 +127,8 @@ class ExampleSite:
         flavor, unit = self.flavor, f"{self.flavor}-{service}"
         daemon = ["daemonize yes", f"pidfile /run/{name}/{unit}.pid", f"logfile /var/log/{flavor}/{unit}.log"]
         text = "\n".join([*daemon, *(tls if self.tls else [f"port {port}"]), *lines, ""])
-        self.on(host, f"install -o {flavor} -m 640 /dev/stdin /etc/{flavor}/{name}.conf; service {unit} start", text)
+        self.hosts[host].write(f"/etc/{flavor}/{name}.conf", text, owner=flavor, mode=0o640)
+        self.on(host, f"systemctl enable --now {unit}")
 
     def _write_inventory(self) -> None:
         groups = {
@@ -146,9 +136,9 @@ class ExampleSite:
             for group, hosts in (("redis_nodes", self.nodes), ("redis_sentinels", self.sentinels))
         }
         login = {
-            "ansible_user": "deploy",
-            "ansible_ssh_private_key_file": f"{self.folder}/key",
-            "ansible_ssh_common_args": f"-o UserKnownHostsFile={self.folder}/known -o StrictHostKeyChecking=accept-new",
+            "ansible_user": USER,
+            "ansible_ssh_private_key_file": str(self._network.key),
+            "ansible_ssh_common_args": f"-F {self._network.ssh_config}",
         }
         (self.folder / "inventory/hosts.yml").write_text(json.dumps({"redis": {"children": groups, "vars": login}}))
         self.set_passwords(self.password)
@@ -180,17 +170,9 @@ class ExampleSite:
         for host in hosts or self.addresses:
             self.on(host, _PUBLISH.format(version=version, has_kernel=has_kernel))
 
-    def close(self) -> None:
-        """End the SSH connections that Ansible keeps open."""
-        for socket in filter(Path.is_socket, list(self._sockets.rglob("*"))):
-            self.workspace.type(f"ssh -F /dev/null -S {socket} -O exit any")
-
     def on(self, host: str, script: str, text: str = "") -> str:
         """Run a script on a host, as root, with a text on its standard input."""
-        command = ["docker", "exec", "--interactive", f"{os.environ['LAB_RUN']}-{host}", "sh", "-ec", script]
-        return subprocess.run(
-            command, input=text, stdout=subprocess.PIPE, text=True, check=True, timeout=COMMAND_TIMEOUT_S
-        ).stdout.strip()
+        return self.hosts[host].run(script, stdin=text)
 
     def play(self, words: str, status: int = 0) -> str:
         """Run a play, which must end with this status and show no secret. Return its output."""
@@ -233,10 +215,10 @@ class ExampleSite:
         """The hosts whose node is a master."""
         return [host for host in self.nodes if self.info(host).get("role") == "master"]
 
-    def processes(self) -> set[tuple[str, int, int]]:
-        """Host, port and process id of each server."""
+    def processes(self) -> set[tuple[str, int, str]]:
+        """Host, port and run id of each server. A process id may be the same after a reboot."""
         servers = [*((host, 6379) for host in self.nodes), *((host, 26379) for host in self.sentinels)]
-        return {(host, port, self.info(host, port).get("process_id", 0)) for host, port in servers}
+        return {(host, port, self.info(host, port).get("run_id", "")) for host, port in servers}
 
     def running(self, setting: str) -> set[str]:
         """The values with which the nodes run."""
@@ -258,7 +240,7 @@ class ExampleSite:
         """Kill the master's process, and wait for Sentinel's failover. Return the host."""
         (old,) = self.masters()
         self._set_down_after(3000)
-        self.on(old, f"kill -9 $(cat /run/{self.flavor}/{self.flavor}-server.pid)")
+        self.on(old, _KILL_FOR_GOOD.format(unit=f"{self.flavor}-server"))
 
         def has_failed_over() -> bool:
             named = {self.info(host, 26379)["master0"]["address"] for host in self.sentinels}
@@ -276,7 +258,7 @@ class ExampleSite:
     def start_as_replica(self, host: str) -> None:
         """Bring back a node that was killed."""
         line = f"replicaof {self.addresses[self.masters()[0]]} 6379"
-        self.on(host, f"echo {line} >>{self.conf}; service {self.flavor}-server start")
+        self.on(host, f"echo {line} >>{self.conf}; systemctl start {self.flavor}-server")
         self.wait_ready()
 
     @contextlib.contextmanager

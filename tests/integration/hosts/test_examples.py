@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The plays of examples/, on the hosts of molecule/examples. The tests of a class share a deployment, and run in their order."""
+"""The plays of examples/, as they are, on real hosts. The tests of a class share a deployment, and run in their order."""
 
 from __future__ import annotations
 
@@ -12,6 +12,8 @@ import ssl
 import pytest
 import redis
 
+from lab.hosts.image import REDIS_ON_DEBIAN_12, VALKEY_ON_DEBIAN_13
+from lab.hosts.network import Network
 from lab.runners.playbooks import Workspace, files_containing
 from lab.sites.example_site import ExampleSite
 from lab.sites.ssh_site import SECRET
@@ -22,15 +24,13 @@ GIGABYTE = 2**30
 
 @pytest.fixture(scope="class")
 def site(request):
-    with Workspace() as workspace:
-        made = ExampleSite(workspace, *request.cls.LAYOUT)
-        yield made
-        made.close()
+    with Workspace() as workspace, Network(request.cls.IMAGE) as network:
+        yield ExampleSite(workspace, network, *request.cls.LAYOUT)
         assert files_containing(workspace.folder, [SECRET]) == []
 
 
 def restarted(site, before):
-    return sorted((host, port) for host, port, _pid in site.processes() - before)
+    return sorted((host, port) for host, port, _run_id in site.processes() - before)
 
 
 def does_nothing(site, play):
@@ -93,7 +93,7 @@ class Chores:
             does_nothing(site, "configure.yml")
         assert site.processes() == before
         for host in site.sentinels:
-            site.on(host, f"service {site.flavor}-sentinel restart")
+            site.on(host, f"systemctl restart {site.flavor}-sentinel")
         sentinel_fails_over(site)
         for host in site.nodes:
             with pytest.raises(redis.AuthenticationError), site.client(host, password=old) as client:
@@ -103,11 +103,12 @@ class Chores:
         site.publish_package(2)
         site.publish_package(2, site.nodes[1:2], has_kernel=True)
         before = site.processes()
+        boots = {name: host.boot_id() for name, host in site.hosts.items()}
         with site.writer():
             assert re.search(r"Every host is done: .* 1 move\.", site.play("patch.yml"))
             assert not site.processes() & before
             assert {site.on(host, "dpkg-query -Wf '${Version}' chore") for host in site.addresses} == {"2"}
-            assert [host for host in site.addresses if "rebooted" in site.on(host, "cat /srv/boots")] == [site.nodes[1]]
+            assert [name for name, host in site.hosts.items() if host.boot_id() != boots[name]] == [site.nodes[1]]
             does_nothing(site, "patch.yml")
         sentinel_fails_over(site)
 
@@ -115,6 +116,7 @@ class Chores:
 class TestSecure(Chores):
     """TLS with client certificates, an aclfile and a delegate. One host has only a Sentinel, and one only a node."""
 
+    IMAGE = REDIS_ON_DEBIAN_12
     LAYOUT = (("secure-1", "secure-2", "secure-3"), ("secure-2", "secure-3", "secure-4"), True)
 
     def test_certificate_play_refuses_invalid_certificate_before_installing_it(self, site):
@@ -133,7 +135,7 @@ class TestSecure(Chores):
         offer(site, made.server.cert, made.server.key)
         with site.writer():
             assert "PRIVATE KEY" not in site.play("certificate.yml")
-            served = {ssl.get_server_certificate((site.addresses[host], port)) for host, port, _pid in before}
+            served = {ssl.get_server_certificate((site.addresses[host], port)) for host, port, _run_id in before}
             assert served == {made.server.cert.read_text()}
             does_nothing(site, "certificate.yml")
         sentinel_fails_over(site)
@@ -142,6 +144,7 @@ class TestSecure(Chores):
 class TestPlain(Chores):
     """Valkey on Debian 13. Each host has a node and a Sentinel, and the modules run on the controller."""
 
+    IMAGE = VALKEY_ON_DEBIAN_13
     LAYOUT = (("plain-1", "plain-2", "plain-3"), ("plain-1", "plain-2", "plain-3"), False)
 
     def test_configure_play_stops_at_node_that_cannot_start_and_corrected_rerun_finishes(self, site):
@@ -202,8 +205,8 @@ class TestPlain(Chores):
         assert site.on(dead, "dpkg-query -Wf '${Version}' chore") == "3"
 
     def test_rolling_restart_keeps_config_edit_when_remote_tmp_is_noexec(self, site):
-        """Docker mounts /dev/shm with noexec."""
         for host in site.nodes:
+            site.on(host, "mount -o remount,bind,noexec /dev/shm")
             assert "noexec" in site.on(host, "grep ' /dev/shm ' /proc/mounts")
             site.on(host, f"echo 'timeout 777' >>{site.conf}")
         given = "-e rolling_maintenance_tasks=restart -e ansible_remote_tmp=/dev/shm/ansible"
