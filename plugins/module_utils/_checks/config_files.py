@@ -66,7 +66,7 @@ def sentinel_cannot_save(sentinel: Address, error: str) -> Check:
 
 @CheckSpec(
     "included_users",
-    "From Redis 7.0 on, no included file has [a `user` or `loadmodule` line](../guides/configuration.md). Seen only "
+    "From Redis 7.0 on, no included file has [a `user` or `loadmodule` line](../guides/redis-conf.md). Seen only "
     "on the node's own host.",
     before=385,
     statuses=(WARNING,),

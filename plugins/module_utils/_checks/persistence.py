@@ -16,7 +16,7 @@ from .spec import CheckSpec
 
 @CheckSpec(
     "persistence",
-    "The master [saves its data](../guides/deployments.md#a-master-that-saves-nothing).",
+    "The master [saves its data](../guides/redis-conf.md#a-master-that-saves-nothing).",
     before=910,
     statuses=(WARNING,),
 )
