@@ -25,9 +25,11 @@ FILES = {
     for folder in ("module_utils", "plugin_utils")
     for path in sorted((PLUGINS / folder).rglob("*.py"))
 }
-ROWS = re.findall(r"^\| `\w+_utils/(_\w+)` \| .* \|(.*)\|$", (ROOT / "CONTRIBUTING.md").read_text(), re.MULTILINE)
+ROWS = re.findall(
+    r"^\| `\w+_utils/(_\w+)` \| .* \|(.*)\|$", (ROOT / "docs/internals/code.md").read_text(), re.MULTILINE
+)
 BELOW = {package: re.findall(r"`(\w+)`", imported) for package, imported in ROWS}
-"""The packages that each package stands on, from the table of CONTRIBUTING.md."""
+"""The packages that each package stands on, from the table of docs/internals/code.md."""
 
 PURE_PACKAGES = ("_model", "_state", "_checks", "_plan", "_info", "_wait", "_health")
 PURE_FILES = (

@@ -5,9 +5,11 @@
 
 from __future__ import annotations
 
+import ast
 import os
 import re
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 from tools.manual_menu import INDEX, reference_entries, sections
@@ -45,7 +47,7 @@ def dead(targets: Iterator[tuple[str, str]]) -> list[tuple[str, str]]:
     ]
 
 
-@pytest.mark.parametrize("page", PAGES)
+@pytest.mark.parametrize("page", [*PAGES, "examples/README.md", "examples/compose/README.md"])
 def test_no_link_is_dead(page: str) -> None:
     assert dead(links(page, read(page))) == []
 
@@ -63,15 +65,32 @@ def test_the_menu_has_every_page_once() -> None:
     assert {page for page in PAGES if not page.startswith("roles/")} - set(listed) == {"README.md", INDEX}
 
 
+def named_pages(file: Path) -> set[tuple[str, str]]:
+    """The pages that a file names, each with its anchor. Python's strings count as printed, with their parts joined."""
+    texts = [file.read_text()]
+    if file.suffix == ".py":
+        strings = (it.value for it in ast.walk(ast.parse(texts[0])) if isinstance(it, ast.Constant))
+        texts = [*(it for it in strings if isinstance(it, str)), *re.findall(r"# .*", texts[0])]
+    return {found for text in texts for found in re.findall(r"\b(docs/[\w/.-]+\.md)(?:#([\w-]+))?", text)}
+
+
 def test_doc_pages_referenced_in_messages_and_comments_exist() -> None:
-    files = [file for folder in ("plugins", "roles", "playbooks", "awx") for file in tracked_files(CHECKOUT, folder)]
-    named = {found for file in files for found in re.findall(r"\b(docs/[\w/.-]+\.md)(?:#([\w-]+))?", file.read_text())}
-    assert named
+    folders = ("plugins", "roles", "playbooks", "awx", "examples")
+    named = {found for folder in folders for file in tracked_files(CHECKOUT, folder) for found in named_pages(file)}
+    assert ("docs/guides/deployments.md", "one-replica") in named
     assert dead(iter(sorted(named))) == []
 
 
-def test_paths_mentioned_in_contributing_guide_exist() -> None:
-    named = re.findall(r"`((?:_[a-z]+|plugins|tests)/[a-z_/.]+)`", read("CONTRIBUTING.md"))
+def test_a_path_that_is_split_over_two_lines_of_a_message_is_found(tmp_path: Path) -> None:
+    file = tmp_path / "message.py"
+    file.write_text('say(f"{it}: see docs/guides/"\n    "gone.md#a-" "part.")  # docs/other.md\n')
+    assert named_pages(file) == {("docs/guides/gone.md", "a-part"), ("docs/other.md", "")}
+
+
+def test_paths_mentioned_to_contributors_exist() -> None:
+    named = re.findall(
+        r"`((?:_[a-z]+|plugins|tests)/[a-z_/.]+)`", read("CONTRIBUTING.md") + read("docs/internals/code.md")
+    )
     assert named
     folders = (CHECKOUT, CHECKOUT / "plugins/module_utils")
     assert [path for path in named if not any((folder / path).exists() for folder in folders)] == []
