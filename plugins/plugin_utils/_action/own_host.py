@@ -67,7 +67,7 @@ class OwnHostAction(WindowAction):
         settings = {"maintenance": self.options["maintenance_tasks"], **self._lists(self.options["maintenance_tasks"])}
         look = parse(Look, {**settings, **self._ask_host(settings)})
         if look.msg:
-            return {"failed": True, "unreachable": look.fault == Fault.LOGIN, "msg": look.msg}
+            return {"unreachable" if look.fault == Fault.LOGIN else "failed": True, "msg": look.msg}
         services = services_to_restart(look)
         services += sorted(set(services_with_replaced_programs(look)) - set(map(look.unit_of, services)))
         if look.maintenance == "upgrade" and look.facts("systemd"):

@@ -20,6 +20,9 @@ if [ "$1" = restart ] && is_stopping_server; then
     systemctl restart --no-block -- "$unit" && kill -TERM "$pid"
 elif [ "$1" = restart ]; then
     command=restart
+elif [ -z "$(property Job)" ] && [ "$(property Result)" = success ]; then
+    # It has ended since the last call. A start would run a unit of the type oneshot again.
+    echo "done" && exit
 fi
 said=$(timeout 10 systemctl "$command" -- "$unit" 2>&1 </dev/null)
 case $? in

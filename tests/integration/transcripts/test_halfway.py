@@ -5,11 +5,15 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import re
+import shlex
 
 import pytest
+import redis
 
+from lab.background import BackgroundThread
 from lab.runners.playbooks import Workspace
 from lab.transcripts import sites
 from lab.transcripts.screen import TextFile, transcript
@@ -86,6 +90,35 @@ def test_rolling_maintenance_that_is_cut_short_shows_commands_that_work(site):
     assert (status, "Every host is done: redis-1. 1 move." in done, CUT_SHORT in done) == (0, True, False), done
     status, back = site.type(f"{LOGIN} {printed('failback', lost)}")
     assert (status, site.deployment.master()) == (0, old), back
+
+
+class PinnedWriter(BackgroundThread):
+    """Writes to one node, whatever its role."""
+
+    def __init__(self, node):
+        super().__init__()
+        self._node = node
+
+    def work(self):
+        with self._node.client() as client:
+            while not self.over.wait(0.05):
+                with contextlib.suppress(redis.RedisError):
+                    client.incr("pinned")
+
+
+def test_ctrl_c_just_after_a_switchover_was_shown_keeps_its_result(site):
+    """A client that stays on the old master keeps the drain watching for some seconds after its result."""
+    command = f"{ROLLING} -e rolling_hosts=redis-1"
+    started = shlex.quote(f"echo $$ >group; exec {command}")
+    ctrl_c = 'case $line in *"nothing lost") kill -INT -- -"$(cat group)"; cat ;; esac'
+    with PinnedWriter(site.deployment.master()):
+        _status, interrupted = site.type(
+            f"{LOGIN} PYTHONUNBUFFERED=1 setsid -w bash -c {started} 2>&1 | while read -r line; do {ctrl_c}; done"
+        )
+    assert "changed: [redis-1 -> localhost]" not in interrupted, "the drain had not ended"
+    assert "1 move. No acknowledged write was lost" in interrupted.partition(CUT_SHORT)[2], interrupted
+    status, resumed = site.type(f"{LOGIN} {command}")
+    assert (status, "1 move. No acknowledged write was lost." in resumed) == (0, True), resumed
 
 
 def test_failover_shows_its_summary_once_even_if_the_last_hook_loses_its_host(site):

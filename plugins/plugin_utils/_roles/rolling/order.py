@@ -12,6 +12,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
+from ....module_utils._model.abridged import abridged
 from ....module_utils._model.condition import Condition
 from ....module_utils._model.wording import with_verb
 from ..._common.host_match import LookUp, beyond_limit, host_part, hosts_of, resolved_hosts
@@ -302,9 +303,10 @@ def wanted_hosts(asked: Any, named: Sequence[str], inventory: Sequence[str], fou
         if listed(asked)
         else [host for host in inventory if any(group.touched_by([host]) for group in found)]
     )
-    known = sorted({host_part(it.address) for group in found for it in group.nodes if not it.host})
+    unknown = [it.address for group in found for it in group.nodes if not it.host]
+    unknown += [it.address for group in found for it in group.sentinels if not it.host]
     how = "If Sentinel knows a host by another address than Ansible does, set redis_ha_address for that host"
-    how += f", to the right one of {', '.join(known)}" if known else ""
+    how += f", to the right one of {abridged(sorted(set(map(host_part, unknown))), 20)}" if unknown else ""
     if not chosen:
         source = "rolling_hosts" if listed(asked) else "the inventory"
         how = how if set(inventory) - {"localhost"} else "Add -i with an inventory of the Redis hosts"
