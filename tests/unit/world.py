@@ -333,6 +333,8 @@ class World:
         node.was_told_to_follow = True
         if node.master == master:
             return
+        if master == node.address and node.settings.get("tls-replication") == "yes":
+            self.violations.append(f"{self.now_s:.3f}: {master} freezes in a TLS handshake with itself")
         if node.is_master:
             self.demotions.append((self.now_s, node.offset, self.nodes[master].offset))
             node.feeds = node.modern

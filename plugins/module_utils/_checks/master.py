@@ -14,7 +14,7 @@ from .._model.address import Address
 from .._model.condition import Condition
 from .._model.finding import CRITICAL, Check, finding, ok, refusal
 from .._model.hold import is_held
-from .._model.identity import NO_REPLID, holds_data, own_nodes
+from .._model.identity import NO_REPLID, holds_data, is_own_replica, own_nodes
 from .._model.snapshot import NodeView, Snapshot
 from .._model.wording import counted
 from .._state.access import CONNECTIONS_TO_A_NODE, access_check, node_check
@@ -164,7 +164,7 @@ def last_copies(snapshot: Snapshot) -> list[Address]:
         for node in snapshot.nodes
         if node.replication is not None
         and not is_held(node)
-        and snapshot.same(node.replication.master, node.address)
+        and is_own_replica(snapshot, node.address, node.replication.master)
         and not master.replication.holds(node.replication.position)
     ]
 

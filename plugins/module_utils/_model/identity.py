@@ -16,7 +16,7 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
-from .address import Address
+from .address import CLOSED_PORT, Address
 from .hold import is_held
 from .replies import MasterEntry, Replication
 from .snapshot import NodeView, SentinelView, Snapshot, once_per_snapshot
@@ -118,6 +118,17 @@ def _members_and_replids(snapshot: Snapshot) -> tuple[set[Address], set[str], se
     return ours, live, past - live - {NO_REPLID, ""}
 
 
+def node_meant(snapshot: Snapshot, replica: Address, master: Address) -> Address:
+    """Return the node that ``replica`` follows, given its ``replicaof`` address. Its own closed port means itself."""
+    is_own = master.port == CLOSED_PORT and snapshot.same(Address(master.host, replica.port), replica)
+    return replica if is_own else master
+
+
+def is_own_replica(snapshot: Snapshot, replica: Address, master: Address | None) -> bool:
+    """Return whether a node with the ``replicaof`` address ``master`` was made a replica of itself."""
+    return master is not None and snapshot.same(node_meant(snapshot, replica, master), replica)
+
+
 def _detached_members(snapshot: Snapshot, roots: set[Address]) -> set[Address]:
     """Return the nodes that belong to this deployment although they no longer replicate from its master.
 
@@ -131,9 +142,10 @@ def _detached_members(snapshot: Snapshot, roots: set[Address]) -> set[Address]:
     ]
     history = {replid for it in family for replid in (it.replid, it.replid2)} - {NO_REPLID, ""}
     return {
-        node
-        for node, it in links.items()
-        if snapshot.same(it.master, node)
+        snapshot.identity(node.address)
+        for node in snapshot.nodes
+        if (it := node.replication) is not None
+        if is_own_replica(snapshot, node.address, it.master)
         or (
             it.is_master
             and it.replid2 in history

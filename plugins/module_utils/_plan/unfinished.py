@@ -15,7 +15,7 @@ from .._checks.master import expected_mismatch, has_restarted_as_replica, last_c
 from .._model.address import Address
 from .._model.finding import refuse
 from .._model.hold import is_held
-from .._model.identity import is_foreign, known_replicas, other_names
+from .._model.identity import is_foreign, known_replicas, node_meant, other_names
 from .._model.request import Request
 from .._model.snapshot import SentinelView, Snapshot
 from .._model.strategy import PromotedBy, Strategy
@@ -89,7 +89,7 @@ def _chained_replica_repairs(snapshot: Snapshot) -> list[Repair]:
         for node in replicas.values()
         if node.replication is not None
         and node.replication.master is not None
-        and snapshot.identity(node.replication.master) in replicas
+        and snapshot.identity(node_meant(snapshot, node.address, node.replication.master)) in replicas
         and node.address not in spared
     ]
 
@@ -363,12 +363,12 @@ def plan_to_finish_move(
     node = snapshot.node(old_master)
     if node is None or not node.reachable or node.role is None or node.is_master or node.role.master is None:
         return None
-    promoted = node.role.master
+    promoted = node_meant(snapshot, old_master, node.role.master)
     candidate = snapshot.node(promoted)
     if candidate is None or not candidate.reachable or is_foreign(snapshot, promoted) or is_held(candidate):
         return None
     followed = candidate.role.master if candidate.role is not None and not candidate.is_master else None
-    if followed is not None and not snapshot.same(followed, old_master):
+    if followed is not None and not snapshot.same(node_meant(snapshot, promoted, followed), old_master):
         return None
     if has_restarted_as_replica(snapshot, node):
         # Nobody has demoted it. Sentinel chooses the replica that has most of the data, which this run could not do

@@ -11,8 +11,9 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from ..._model.address import Address
+from ..._model.address import CLOSED_PORT, Address
 from ..._model.errors import RefusedError, ServerError, failure
+from ..._model.identity import is_own_replica
 from ..._model.replies import Position, Replication
 from ..._plan.plan import Plan
 from ..._plan.unfinished import GIVES_UP_MS
@@ -114,8 +115,8 @@ def keep_data(run: Run, old_master: Address) -> None:
     for _attempt in range(KEEP_ATTEMPTS):
         try:
             now = replication(run, old_master, FAST_ANSWER_S)
-            if not now.is_master and not run.same_now(now.master, old_master):
-                run.pool.node(old_master).execute_once("REPLICAOF", old_master.host, old_master.port)
+            if not now.is_master and not is_own_replica(run.snapshot, old_master, now.master):
+                run.pool.node(old_master).execute_once(*order_to_follow_itself(run, old_master))
         except ServerError as error:
             why = error.message
         else:
@@ -124,6 +125,13 @@ def keep_data(run: Run, old_master: Address) -> None:
         f"this run tried to stop replication on the old master {old_master}, but that was not confirmed ({why}). A"
         f" full resync from a restarted node may overwrite the data on {old_master}"
     )
+
+
+def order_to_follow_itself(run: Run, address: Address) -> tuple[object, ...]:
+    """Return the command that makes a node a replica of itself. With TLS it names ``CLOSED_PORT``, or it would hang."""
+    node = run.snapshot.node(address)
+    uses_tls = run.pool.options.node_access.tls or (node is not None and node.setting("tls-replication") == "yes")
+    return ("REPLICAOF", address.host, CLOSED_PORT if uses_tls else address.port)
 
 
 def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> None:
@@ -157,7 +165,7 @@ def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> N
     new_replid = new.replid if isinstance(new, Replication) else None
     if isinstance(old, Replication) and (not old.holds(final) or old.replid == new_replid):
         return
-    kept = isinstance(old, Replication) and run.same_now(old.master, old_master)
+    kept = isinstance(old, Replication) and is_own_replica(run.snapshot, old_master, old.master)
     state = (
         "still has its data, and was made a replica of itself to prevent a resync"
         if kept

@@ -31,7 +31,7 @@ from ..commands.hello import (
     reserve_epoch,
 )
 from ..context import Run
-from ..faults.crash import keep_data
+from ..faults.crash import keep_data, order_to_follow_itself
 from ..queries.nodes import FAST_ANSWER_S, role
 from ..queries.old_master import require_replica
 from ..queries.sentinels import leader_events, poll_and_query, poll_messages, poll_sentinels
@@ -93,7 +93,7 @@ def _to_nodes(run: Run, plan: Plan, checks: TriggerChecks, once: bool = False) -
     """
     replica, old = plan.replica_to_promote, plan.old_master
     if checks.must_stop_leader:
-        return {old: Message(run.pool.node(old), [("REPLICAOF", old.host, old.port)], str, FAST_ANSWER_S, once=True)}
+        return {old: Message(run.pool.node(old), [order_to_follow_itself(run, old)], str, FAST_ANSWER_S, once=True)}
     question = Message(
         run.pool.node(replica), [("INFO", "server")], lambda it: parse_info(it[0]).get("run_id"), FAST_ANSWER_S, once
     )

@@ -49,6 +49,7 @@ EPOCH = 7
 @pytest.fixture
 def run():
     made = MagicMock(same_now=operator.eq, sentinels=[L0, L1], restart_fences={}, demoted_after_restart=())
+    made.snapshot.same = operator.eq
     made.step.return_value.__exit__.return_value = False
     made.clock.now_s.return_value = made.allowance_ms.return_value = 0.0
     return made
