@@ -124,6 +124,24 @@ class LedFailover:
     stand_in: Address | None = None
 
 
+@dataclass
+class TriggerChecks:
+    """The results of the safety checks that run while ``SENTINEL FAILOVER`` and the hello are in flight.
+
+    Attributes:
+        poll: The state of all Sentinels except the one that got the command.
+        ineligible: Why the chosen replica must not be promoted. Empty if it is reachable and has not restarted.
+        must_stop_leader: Whether that replica seems to have crashed, and only the hello can keep the leader from
+            promoting it.
+        has_rival: Whether another Sentinel was seen to begin a failover after ``poll``.
+    """
+
+    poll: SentinelPoll
+    ineligible: str = ""
+    must_stop_leader: bool = False
+    has_rival: bool = False
+
+
 @dataclass(frozen=True)
 class Promotion:
     """A completed promotion: the new master, who promoted it, and which Sentinels know.

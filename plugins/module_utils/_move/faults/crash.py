@@ -11,10 +11,13 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from ..._client.error_translation import ClosedError
+from ..._client.pool import Message
 from ..._model.address import CLOSED_PORT, Address
-from ..._model.errors import RefusedError, ServerError, failure
+from ..._model.errors import ErrorKind, LinkError, RefusedError, ServerError, failure
+from ..._model.hello import LATEST_HELLO_MS
 from ..._model.identity import is_own_replica
-from ..._model.replies import Position, Replication
+from ..._model.replies import Position, Replication, parse_info
 from ..._plan.plan import Plan
 from ..._plan.unfinished import GIVES_UP_MS
 from ..commands.failover_timeout import lowered_failover_timeout
@@ -22,6 +25,7 @@ from ..context import Run
 from ..queries.crashes import has_crashed, has_restarted, refuses_connection, why_data_are_in_doubt
 from ..queries.nodes import FAST_ANSWER_S, replication, replications, role
 from ..queries.sentinels import poll_sentinels, replicas_shown
+from ..values import TriggerChecks
 from .restart_fence import fence_if_restarted
 
 NOTICED_S = 2.0
@@ -29,6 +33,49 @@ NOTICED_S = 2.0
 CRASH_POLL_S = 0.25
 FOLLOW_POLL_S = 0.02
 KEEP_ATTEMPTS = 2
+CRASH_ROUND_TRIPS = 15
+"""About how many round trips the run needs to prove a crash, fence that node, and begin to end the leader's failover."""
+
+
+def check_for_crash(run: Run, plan: Plan, checks: TriggerChecks, run_id: str | ServerError | None) -> None:
+    """Judge what the replica answered during the trigger, and protect the old master at the first sign of a crash."""
+    replica = plan.replica_to_promote
+    if _suggests_crash(run, replica, run_id):
+        checks.must_stop_leader = run.allowance_ms(CRASH_ROUND_TRIPS) > LATEST_HELLO_MS
+        if not checks.must_stop_leader:
+            keep_data(run, plan.old_master)
+            run_id = run.pool.exchange(message_to_nodes(run, plan, checks))[replica]
+    checks.ineligible = why_ineligible(run, replica, run_id)
+
+
+def message_to_nodes(
+    run: Run, plan: Plan, checks: TriggerChecks, once: bool = False
+) -> dict[Address, Message[str | None]]:
+    """Return the message that goes out with one to the leader: usually, it asks for the replica's ``run_id``.
+
+    After a sign of a crash, a new connection to the replica would delay the hello. The old master is then made to
+    follow itself instead, so that it cannot copy an empty node. After a false alarm, the step ``settle`` repoints it.
+    """
+    replica, old = plan.replica_to_promote, plan.old_master
+    if checks.must_stop_leader:
+        return {old: Message(run.pool.node(old), [order_to_follow_itself(run, old)], str, FAST_ANSWER_S, once=True)}
+    question = Message(
+        run.pool.node(replica), [("INFO", "server")], lambda it: parse_info(it[0]).get("run_id"), FAST_ANSWER_S, once
+    )
+    return {replica: question}
+
+
+def _suggests_crash(run: Run, replica: Address, run_id: str | ServerError | None) -> bool:
+    """Return whether the replica has closed or refused the connection, or has restarted. A timeout does not count."""
+    if isinstance(run_id, LinkError):
+        return isinstance(run_id, ClosedError) or run_id.kind == ErrorKind.REFUSED
+    return not isinstance(run_id, ServerError) and run_id != run.run_id_of(replica)
+
+
+def why_ineligible(run: Run, replica: Address, run_id: str | ServerError | None) -> str:
+    if isinstance(run_id, ServerError):
+        return f"{replica} could not be queried before its promotion"
+    return f"{replica} has restarted" if run_id != run.run_id_of(replica) else ""
 
 
 def make_leader_give_up(run: Run, plan: Plan, replica: Address, leader: Address, usual_ms: int) -> bool:

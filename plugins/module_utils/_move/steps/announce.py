@@ -9,15 +9,13 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Any
 
-from ..._client.error_translation import ClosedError
 from ..._client.pool import Message
 from ..._model.address import Address
-from ..._model.errors import ErrorKind, LinkError, ServerError
 from ..._model.hello import LATEST_HELLO_MS, Routes, epoch_of, routes_to
-from ..._model.replies import parse_info, parse_master_entry
+from ..._model.replies import parse_master_entry
 from ..._model.steps import ANNOUNCE
 from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
@@ -31,36 +29,16 @@ from ..commands.hello import (
     reserve_epoch,
 )
 from ..context import Run
-from ..faults.crash import keep_data, order_to_follow_itself
-from ..queries.nodes import FAST_ANSWER_S, role
+from ..faults.crash import check_for_crash, message_to_nodes, why_ineligible
+from ..queries.nodes import role
 from ..queries.old_master import require_replica
 from ..queries.sentinels import leader_events, poll_and_query, poll_messages, poll_sentinels
-from ..values import Demotion, LedFailover, Promotion, ReservedEpoch, SentinelPoll, SentinelReply
+from ..values import Demotion, LedFailover, Promotion, ReservedEpoch, SentinelReply, TriggerChecks
 
 EVENT_WAIT_MS = 50.0
 """How long an event of the leader may take, in addition to a round trip."""
-CRASH_ROUND_TRIPS = 15
-"""About how many round trips the run needs to prove a crash, fence that node, and begin to end the leader's failover."""
 BEFORE_ORDER = ("wait_start", "select_slave", "send_slaveof_noone")
 """The states of a failover whose leader has ordered no promotion yet."""
-
-
-@dataclass
-class TriggerChecks:
-    """The results of the safety checks that run while ``SENTINEL FAILOVER`` and the hello are in flight.
-
-    Attributes:
-        poll: The state of all Sentinels except the one that got the command.
-        ineligible: Why the chosen replica must not be promoted. Empty if it is reachable and has not restarted.
-        must_stop_leader: Whether that replica seems to have crashed, and only the hello can keep the leader from
-            promoting it.
-        has_rival: Whether another Sentinel was seen to begin a failover after ``poll``.
-    """
-
-    poll: SentinelPoll
-    ineligible: str = ""
-    must_stop_leader: bool = False
-    has_rival: bool = False
 
 
 def check_during_trigger(run: Run, plan: Plan, leader: Address, checks: TriggerChecks) -> None:
@@ -74,43 +52,9 @@ def check_during_trigger(run: Run, plan: Plan, leader: Address, checks: TriggerC
         messages = poll_messages(run, (address for address in run.sentinels if address != leader))
     else:
         messages = reservations(run, other_sentinels(routes_to(run.snapshot, replica, leader), leader), run.spare_epoch)
-    checks.poll, answers = poll_and_query(run, messages, _to_nodes(run, plan, checks, once=True))
-    if replica not in answers:
-        return
-    if _suggests_crash(run, replica, answers[replica]):
-        checks.must_stop_leader = run.allowance_ms(CRASH_ROUND_TRIPS) > LATEST_HELLO_MS
-        if not checks.must_stop_leader:
-            keep_data(run, plan.old_master)
-            answers = run.pool.exchange(_to_nodes(run, plan, checks))
-    checks.ineligible = _why_ineligible(run, replica, answers[replica])
-
-
-def _to_nodes(run: Run, plan: Plan, checks: TriggerChecks, once: bool = False) -> dict[Address, Message[str | None]]:
-    """Return the message that goes out with one to the leader: usually, it asks for the replica's ``run_id``.
-
-    After a sign of a crash, a new connection to the replica would delay the hello. The old master is then made to
-    follow itself instead, so that it cannot copy an empty node. After a false alarm, the step ``settle`` repoints it.
-    """
-    replica, old = plan.replica_to_promote, plan.old_master
-    if checks.must_stop_leader:
-        return {old: Message(run.pool.node(old), [order_to_follow_itself(run, old)], str, FAST_ANSWER_S, once=True)}
-    question = Message(
-        run.pool.node(replica), [("INFO", "server")], lambda it: parse_info(it[0]).get("run_id"), FAST_ANSWER_S, once
-    )
-    return {replica: question}
-
-
-def _suggests_crash(run: Run, replica: Address, run_id: str | ServerError | None) -> bool:
-    """Return whether the replica has closed or refused the connection, or has restarted. A timeout does not count."""
-    if isinstance(run_id, LinkError):
-        return isinstance(run_id, ClosedError) or run_id.kind == ErrorKind.REFUSED
-    return not isinstance(run_id, ServerError) and run_id != run.run_id_of(replica)
-
-
-def _why_ineligible(run: Run, replica: Address, run_id: str | ServerError | None) -> str:
-    if isinstance(run_id, ServerError):
-        return f"{replica} could not be queried before its promotion"
-    return f"{replica} has restarted" if run_id != run.run_id_of(replica) else ""
+    checks.poll, answers = poll_and_query(run, messages, message_to_nodes(run, plan, checks, once=True))
+    if replica in answers:
+        check_for_crash(run, plan, checks, answers[replica])
 
 
 def announce_to_leader(
@@ -165,7 +109,7 @@ def _end_failover(
     commands = [("SENTINEL", "MASTER", run.request.master_name), *hello.commands]
     messages: dict[Address, Message[Any]] = {
         led.leader: replace(hello, commands=commands, parse=parse),
-        **_to_nodes(run, plan, checks),
+        **message_to_nodes(run, plan, checks),
     }
     # From far away, a failover that began just after the last poll could promote before this run's hello ends it.
     others = [it for it in run.sentinels if it != led.leader and run.round_trips.is_distant]
@@ -174,7 +118,7 @@ def _end_failover(
         isinstance(it, SentinelReply) and it.entry.failover_in_progress for it in map(answers.get, others)
     )
     if replica in answers:
-        checks.ineligible = _why_ineligible(run, replica, answers[replica])
+        checks.ineligible = why_ineligible(run, replica, answers[replica])
     if not accepted_by(run, route, answers, epoch, replica):
         return led, f"Sentinel {led.leader} did not confirm the announcement of the new master"
     led = replace(led, accepted=True)

@@ -33,12 +33,12 @@ from ..faults.restart_fence import restart_fences_lifted_afterwards
 from ..queries.crashes import has_crashed, has_restarted
 from ..queries.nodes import FAST_ANSWER_S, replications
 from ..steps.agree import wait_for_leaders_hello
-from ..steps.announce import TriggerChecks, announce_master, announce_to_leader, check_during_trigger, has_stalled
+from ..steps.announce import announce_master, announce_to_leader, check_during_trigger, has_stalled
 from ..steps.promote_by_module import promote_after_checks, promote_candidate
 from ..steps.promote_by_sentinel import wait_for_promotion
 from ..steps.reserve_epoch import reserve_next_epoch
 from ..steps.trigger import trigger_failover
-from ..values import Demotion, LedFailover, Promotion, ReservedEpoch, SentinelPoll
+from ..values import Demotion, LedFailover, Promotion, ReservedEpoch, SentinelPoll, TriggerChecks
 
 TRIGGER_ATTEMPTS = 3
 

@@ -33,6 +33,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.values imp
     ReservedEpoch,
     SentinelPoll,
     SentinelReply,
+    TriggerChecks,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import Action, Plan
 from unit.builders import L0, L1, OM, R, S, master_entry
@@ -189,13 +190,14 @@ def test_refused_connection_proves_a_crash_only_if_every_sentinel_agrees(run, an
 def test_first_sign_of_a_crash_detaches_the_old_master_or_from_far_away_calls_for_the_hello(
     run, answer, reply, is_crash, round_trip_ms
 ):
-    answer(announce, poll_messages={}, poll_and_query=(POLL, {R: reply}), keep_data=None)
+    answer(announce, poll_messages={}, poll_and_query=(POLL, {R: reply}))
+    answer(crash, keep_data=None)
     run.spare_epoch, run.run_id_of.return_value = None, "known"
     run.allowance_ms = lambda round_trips: round_trips * round_trip_ms
     run.pool.exchange.return_value = {R: reply}
-    announce.check_during_trigger(run, PLAN, L0, checks := announce.TriggerChecks(POLL))
+    announce.check_during_trigger(run, PLAN, L0, checks := TriggerChecks(POLL))
     is_far = round_trip_ms == 7
-    assert (announce.keep_data.called, checks.must_stop_leader) == (is_crash and not is_far, is_crash and is_far)
+    assert (crash.keep_data.called, checks.must_stop_leader) == (is_crash and not is_far, is_crash and is_far)
 
 
 @table(
@@ -210,7 +212,7 @@ def test_first_sign_of_a_crash_detaches_the_old_master_or_from_far_away_calls_fo
 def test_epoch_is_reserved_before_the_hello_unless_all_others_know_it(run, answer, reserved, spare, reserves):
     answer(announce, epoch_of=EPOCH, reserve_epoch=POLL, _end_failover=(LED, ""))
     run.spare_epoch = spare
-    announce.announce_to_leader(run, PLAN, LED, {L0: Mock()}, announce.TriggerChecks(POLL), reserved)
+    announce.announce_to_leader(run, PLAN, LED, {L0: Mock()}, TriggerChecks(POLL), reserved)
     assert announce.reserve_epoch.called is reserves
 
 
@@ -218,7 +220,7 @@ def test_epoch_is_reserved_before_the_hello_unless_all_others_know_it(run, answe
 def test_leader_gets_no_hello_after_a_failed_check(run, answer, objection, ineligible):
     answer(announce, epoch_of=EPOCH, poll_objections=objection, _end_failover=(LED, ""))
     run.spare_epoch = EPOCH
-    checks = announce.TriggerChecks(POLL, ineligible)
+    checks = TriggerChecks(POLL, ineligible)
     assert announce.announce_to_leader(run, PLAN, LED, {L0: Mock()}, checks, None) == (LED, objection + ineligible)
 
 
@@ -249,7 +251,7 @@ def send_hello(run, answer, state="wait_start", events=(SWITCHED,), other=AT_RES
     answer(announce, parse_master_entry=master_entry(failover_state=state), leader_events=None, _event_wait_ms=0)
     announce.leader_events.side_effect = lambda _run, _led, channel: [R] * (channel in events)
     run.pool.exchange, run.spare_epoch = exchange, EPOCH
-    checks = announce.TriggerChecks(POLL)
+    checks = TriggerChecks(POLL)
     return announce.announce_to_leader(run, PLAN, LED, {L0: Mock()}, checks, None)[1], checks
 
 
@@ -304,7 +306,7 @@ def test_only_an_unrivalled_master_is_announced_without_a_failover(run, answer, 
 def test_module_promotes_at_once_only_without_a_doubt(run, answer, obstacle, found, stalled, at_once, expected):
     answer(
         trigger_and_promote,
-        TriggerChecks=announce.TriggerChecks(POLL, **found),
+        TriggerChecks=TriggerChecks(POLL, **found),
         trigger_failover=LED,
         routes_to={},
         announce_to_leader=(replace(LED, hello_epoch=EPOCH), obstacle),
