@@ -8,7 +8,7 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from .._client.connection import as_pattern
+from .._client.connection import as_pattern, raise_first_error
 from .._client.job import Job, refusal_of
 from .._client.polling import polling_loop
 from .._client.views import NO_SUCH_MASTER
@@ -30,11 +30,11 @@ POLL_S = 0.05
 
 
 def require_sentinel_permissions(job: Job, snapshot: Snapshot, master: NodeView) -> None:
-    """Fail if a Sentinel denies a command needed to announce the new master: ``PUBLISH`` or ``SENTINEL RESET``."""
+    """Fail if a Sentinel's ACL denies a command needed to announce the master: ``PUBLISH`` or ``SENTINEL RESET``."""
     if is_agreed_master(snapshot, master):
         return
     for view in snapshot.monitoring_sentinels:
-        if view.hello_refused:
+        if view.hello_refused.startswith("NOPERM"):
             raise failure(
                 "sentinel_not_permitted",
                 f"Sentinel {view.address} refuses PUBLISH: {view.hello_refused}",
@@ -43,6 +43,9 @@ def require_sentinel_permissions(job: Job, snapshot: Snapshot, master: NodeView)
                     " (docs/reference/permissions.md)."
                 ),
             )
+        if view.hello_refused:
+            text = f"Sentinel {view.address} refuses PUBLISH ({view.hello_refused})"
+            job.note(warning(f"{text}: the recovery may end with steps for you to take on the Sentinels at once"))
         if hello_sender(snapshot, view) is None:
             try:
                 job.pool.sentinel(view.address).query("SENTINEL", "RESET", NO_SUCH_MASTER)
@@ -60,12 +63,17 @@ def announce(job: Job, snapshot: Snapshot, master: Address) -> dict[Address, str
     for view in views.values():
         job.record(f"Sentinel {view.address} reports", view.current, master)
     away = _prepare_temporary_master_switch(job, snapshot, master, epoch - 1)
+    refusals: dict[Address, str] = {}
 
     def tell(address: Address) -> Address:
         view = views[address]
         reset = [] if hello_sender(snapshot, view) else [("SENTINEL", "RESET", as_pattern(name))]
-        commands = [*away.get(address, ()), *hello_commands(snapshot, view, master, epoch), *reset]
-        host, port = pool.sentinel(address).query_many([*commands, ("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name)])[-1]
+        hellos = [*away.get(address, ()), *hello_commands(snapshot, view, master, epoch)]
+        commands = [*hellos, *reset, ("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name)]
+        replies = pool.sentinel(address).query_many(commands, keep_errors=True)
+        raise_first_error(replies[len(hellos) :])
+        refusals[address] = next((it.message for it in replies if isinstance(it, ServerError)), "")
+        host, port = replies[-1]
         return Address(str(host), int(port))
 
     if scripted := _sentinels_with_reconfig_script(snapshot):
@@ -79,7 +87,8 @@ def announce(job: Job, snapshot: Snapshot, master: Address) -> dict[Address, str
         if isinstance(answer, ServerError):
             left[address] = f"Sentinel {address} did not confirm the new master ({answer.message})"
         elif not snapshot.same(answer, master) and pool.endpoint(answer) != pool.endpoint(master):
-            left[address] = IgnoredHello(f"Sentinel {address} received the announcement but still reports {answer}")
+            verb = f"answered '{refusals[address]}' to" if refusals[address] else "received"
+            left[address] = IgnoredHello(f"Sentinel {address} {verb} the announcement but still reports {answer}")
         else:
             job.say("announce", f"Sentinel {address} reports {master} (announced with config epoch {epoch})")
     return left

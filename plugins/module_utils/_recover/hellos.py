@@ -31,7 +31,7 @@ LATE_INFO_MS = 3_000
 
 
 class IgnoredHello(str):
-    """The message for a Sentinel that has accepted a hello without an error, but still reports another master."""
+    """The message for a Sentinel that has ignored or refused a hello, and still reports another master."""
 
 
 def next_epoch(snapshot: Snapshot, wall_s: float) -> int:

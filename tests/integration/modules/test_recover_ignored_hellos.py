@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Sentinels that accept the hello messages of a recovery but ignore them, and the remedy that finishes it."""
+"""Sentinels that ignore or refuse the hello messages of a recovery, and the remedy that finishes it."""
 
 from __future__ import annotations
 
@@ -32,6 +32,17 @@ class Deafness(TrafficHook):
 
     def request(self, link: ProxiedConnection, data: bytes) -> bool:
         link.to_server.pieces.append((0.0, data.replace(f",{NAME},".encode(), f",{NAME.upper()},".encode())))
+        return False
+
+
+class Refusal(TrafficHook):
+    """Moves each message that begins with `start` to another channel, so that Sentinel answers with an error."""
+
+    def __init__(self, start: bytes) -> None:
+        self._pattern = re.compile(rb"__sentinel__:hello(?=\r\n\$\d+\r\n" + re.escape(start) + b")")
+
+    def request(self, link: ProxiedConnection, data: bytes) -> bool:
+        link.to_server.pieces.append((0.0, self._pattern.sub(b"__sentinel__:other", data)))
         return False
 
 
@@ -92,8 +103,10 @@ def follow(deployment: Deployment, remedy: str) -> None:
             sentinel.start()
 
 
-def assert_remedy_finishes(deployment: Deployment, absent: Sequence[Process] = ()) -> str:
-    """Recover from a dead master through a proxy that spoils the hellos, follow the remedy, and return it."""
+def assert_remedy_finishes(
+    deployment: Deployment, absent: Sequence[Process] = (), spoiler: TrafficHook | None = None
+) -> dict[str, Any]:
+    """Recover from a dead master through a proxy that spoils the hellos, follow the remedy, and return the first result."""
     (a, b, c), sentinels = deployment.nodes(), deployment.sentinels
     keys = write_keys(deployment, a, "before", [b, c])
     sentinels[0].command("SENTINEL", "SET", NAME, "failover-timeout", 77_000, "parallel-syncs", 2, "quorum", 3)
@@ -103,7 +116,7 @@ def assert_remedy_finishes(deployment: Deployment, absent: Sequence[Process] = (
     running = [sentinel.address for sentinel in sentinels if sentinel.alive]
     login: dict[str, Any] = {"redis_password": PASSWORD, "connect_timeout": 10}
     with LatencyProxy(running, 0) as proxy:
-        proxy.tap, login["address_map"] = Deafness(), proxy.address_map
+        proxy.tap, login["address_map"] = spoiler or Deafness(), proxy.address_map
         consent = {"target": b.address, "accept_loss": True}
         result = run_module("recover", sentinels=running, master_name=NAME, **consent, **login)
         assert (result["outcome"], result["error"]) == ("incomplete", "recovery_unfinished"), result["msg"]
@@ -126,7 +139,7 @@ def assert_remedy_finishes(deployment: Deployment, absent: Sequence[Process] = (
     deployment.ask_every_second()
     deployment.wait_ready(90)
     assert (deployment.master(), keys_of(b), list(map(settings_of, sentinels))) == (b, keys, settings)
-    return str(result["remedy"])
+    return result
 
 
 @pytest.mark.timeout(300)
@@ -134,14 +147,24 @@ def assert_remedy_finishes(deployment: Deployment, absent: Sequence[Process] = (
 @pytest.mark.ci
 def test_remedy_for_ignored_hellos_finishes_recovery_and_keeps_sentinel_settings(spec: str) -> None:
     with with_password(spec) as deployment:
-        assert ("SENTINEL MONITOR" in assert_remedy_finishes(deployment)) is (spec != "redis-6.2")
+        assert ("SENTINEL MONITOR" in assert_remedy_finishes(deployment)["remedy"]) is (spec != "redis-6.2")
 
 
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize("option", ["notification-script", "client-reconfig-script"])
 def test_remedy_for_ignored_hellos_avoids_sentinel_remove_when_scripts_are_configured(option: str) -> None:
     with with_password(None, f"sentinel {option} {{name}} {shutil.which('true')}") as deployment:
-        assert "SENTINEL REMOVE" not in assert_remedy_finishes(deployment)
+        assert "SENTINEL REMOVE" not in assert_remedy_finishes(deployment)["remedy"]
+
+
+@pytest.mark.timeout(300)
+@pytest.mark.parametrize("start", [b"", b"127."], ids=["every message", "only real hellos"])
+def test_same_steps_finish_recovery_if_sentinels_refuse_hellos_for_another_reason_than_their_acl(start: bytes) -> None:
+    with with_password(None) as deployment:
+        result = assert_remedy_finishes(deployment, spoiler=Refusal(start))
+    assert "answered 'Only HELLO messages are accepted" in result["msg"]
+    assert "+publish" not in result["remedy"]
+    assert ("refuses PUBLISH" in str(result["notes"])) is (start == b"")
 
 
 @pytest.mark.timeout(400)
