@@ -11,11 +11,13 @@ from typing import Any
 from unittest.mock import Mock
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.master import last_copies
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import Access, ConnectionOptions
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.tls import Tls
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import CLOSED_PORT, Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.identity import is_foreign
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.faults import crash
-from unit.builders import L0, OM, R, S, snapshot
+from unit.builders import L0, OM, R, S, replica_node, snapshot, snapshot_with
 from unit.faults import Fault, Killed
 from unit.plugins.module_utils._move.test_restarted import (
     TRIGGER,
@@ -57,11 +59,18 @@ def test_closed_port_takes_the_place_of_the_old_masters_own_with_tls(
     assert not plain.sent(TO_CLOSED_PORT)
 
 
-def test_closed_port_is_used_if_only_the_login_shows_tls() -> None:
-    """The user may lack the permission to read all settings."""
-    options = ConnectionOptions((L0,), node_access=Access(tls=Tls()))
-    made = Mock(pool=Mock(options=options), snapshot=snapshot())
-    assert crash.order_to_follow_itself(made, OM) == ("REPLICAOF", OM.host, CLOSED_PORT)
+@pytest.mark.parametrize(("tls", "port"), [(Tls(), CLOSED_PORT), (None, OM.port)], ids=["TLS", "plain"])
+def test_login_decides_on_the_port_if_the_settings_are_unknown(tls: Tls | None, port: int) -> None:
+    options = ConnectionOptions((L0,), node_access=Access(tls=tls))
+    made = Mock(pool=Mock(options=options), snapshot=snapshot(nodes=()))
+    assert crash.order_to_follow_itself(made, OM) == ("REPLICAOF", OM.host, port)
+
+
+@pytest.mark.parametrize(("host", "is_ours"), [(S.host, True), ("10.9.9.9", False)], ids=["its own", "another host's"])
+def test_only_its_own_closed_port_makes_a_node_with_another_history_a_last_copy(host: str, is_ours: bool) -> None:
+    link = {"master": Address(host, CLOSED_PORT), "link_up": False, "replid": "e" * 40}
+    seen = snapshot_with(replica_node(S, link=link, info={"db0": "keys=1"}))
+    assert (is_foreign(seen, S), last_copies(seen)) == (not is_ours, [S] * is_ours)
 
 
 def test_last_copy_on_the_closed_port_is_reported_and_spared() -> None:

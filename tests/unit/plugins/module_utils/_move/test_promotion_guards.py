@@ -137,6 +137,13 @@ def test_error_says_whether_the_last_copy_is_safe(run, answer, new, old, words):
         crash.spare_last_copy(run, PLAN, R, FENCED)
 
 
+def test_old_master_that_has_lost_its_data_is_no_last_copy(run, answer):
+    found = {R: promoted_at(0), OM: replica_of(R, 0, "a third")}
+    answer(crash, why_data_are_in_doubt="restarted", replications=found, replication=replica_of(R))
+    crash.spare_last_copy(run, PLAN, R, FENCED)
+    assert not run.record.deny_lossless.called
+
+
 @pytest.mark.parametrize(
     ("role", "restarted", "is_demoted"), [("master", True, True), ("master", False, False), ("replica", True, False)]
 )
