@@ -35,7 +35,9 @@ def answer_times(node: Process) -> Iterator[list[float]]:
 
     def ask() -> None:
         with node.client(30) as client:
-            while not ended.wait(0.1):
+            is_last = False
+            while not is_last:
+                is_last = ended.wait(0.1)
                 began_s = time.monotonic()
                 # The switchover closes the connections of clients.
                 with suppress(redis.ConnectionError):
