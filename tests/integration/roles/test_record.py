@@ -209,7 +209,7 @@ def test_a_rolling_maintenance_that_was_killed_with_the_second_host_down_resumes
     [
         (
             [
-                ("Pass the host order to the next play", 1),
+                ("Read the options for this host", 1),
                 ("Check that the deployment can do without", 2),
                 ("before cordon", 1),
             ],
