@@ -81,7 +81,7 @@ def _role_sections(role: str) -> Iterator[str]:
     readme = (ROOT / f"roles/{role}/README.md").read_text()
     if main_playbook(role):
         yield playbook_text(main_playbook(role))
-    yield section("Example for the role", *re.findall(r"^```yaml\n.*?^```$", readme, re.MULTILINE | re.DOTALL))
+    yield section("Example", *re.findall(r"^```yaml\n.*?^```$", readme, re.MULTILINE | re.DOTALL))
     yield section("Variables", connection, _inner_roles(role), NESTED.fields("Variable", variables))
     yield section("Switchover settings", NESTED.fields("Variable", switchover))
     yield section("Results", NESTED.fields("Variable", role_results(role)))
