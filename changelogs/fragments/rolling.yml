@@ -42,7 +42,10 @@ bugfixes:
     rolling - the warning before a ``reboot`` is about the units that really run the servers.
   - >-
     rolling - a former master whose ``redis.conf`` only ``become`` can write no longer restarts as a second master.
-    Where a node may still do so, the summary vouches only for the switchovers.
+    Where a node may still do so unseen, which includes your own tasks and ``rewrite_config=false``, the summary vouches
+    only for the switchovers.
+  - >-
+    rolling - an ``import_tasks`` in a hook no longer ends the run on ansible-core 2.16 to 2.18.
   - >-
     rolling - a switchover whose result was shown is recorded at once, so a run that is interrupted just then no longer
     ends with "Acknowledged writes may be lost". A possible loss now says what to do next.

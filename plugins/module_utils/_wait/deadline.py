@@ -22,7 +22,8 @@ ADVICE_INTERVAL_S = 30.0
 LOGIN_REMEDY = "Send it CONFIG SET masterauth (and masteruser) with a login that may replicate, and correct its file."
 REPEATED = (
     "has had to start its full resync over. If the master's log mentions output buffer limits, raise"
-    " client-output-buffer-limit for replicas there, with CONFIG SET and in its file. Otherwise read the replica's log."
+    " client-output-buffer-limit for replicas there, with CONFIG SET and in its file. Otherwise read the replica's log,"
+    " which may show a full disk."
 )
 
 

@@ -25,14 +25,7 @@ from .._guard.resolver import OptionError
 from .._guard.variables import Variables
 from .._records.parser import parse
 from .._roles import task_files
-from .._roles.rolling.look import (
-    DEFAULT_SERVICES,
-    Fault,
-    Look,
-    questions,
-    services_to_restart,
-    services_with_replaced_programs,
-)
+from .._roles.rolling.look import DEFAULT_SERVICES, Fault, Look, questions, services_now
 from .._roles.rolling.restart import restart_unit
 from .._roles.window import failure_of
 from .window import WindowAction
@@ -68,19 +61,18 @@ class OwnHostAction(WindowAction):
         look = parse(Look, {**settings, **self._ask_host(settings)})
         if look.msg:
             return {"unreachable" if look.fault == Fault.LOGIN else "failed": True, "msg": look.msg}
-        services = services_to_restart(look)
-        services += sorted(set(services_with_replaced_programs(look)) - set(map(look.unit_of, services)))
+        services = services_now(parse(Look, self.variables.get("__rolling_host")), look)
         if look.maintenance == "upgrade" and look.facts("systemd"):
             self._run_script("redis_ha_restart.sh", ["reload"])
         for name in services:
             self.terminal.show(f"{self.variables['inventory_hostname']}: restarts {name}")
-            if failure := self._restart_unit(name) if look.facts("systemd") else self._restart_service(name):
+            if failure := self._restart_unit(name, look) if look.facts("systemd") else self._restart_service(name):
                 return {"failed": True, "msg": failure}
         return {"changed": bool(services), "must_restart_in": look.has_default_services and self.start["began_s"]}
 
-    def _restart_unit(self, name: str) -> str:
+    def _restart_unit(self, name: str, look: Look) -> str:
         def call(action: str) -> str:
-            answer = self._run_script("redis_ha_restart.sh", [action, name])
+            answer = self._run_script("redis_ha_restart.sh", [action, name, look.fact_of("main", name)])
             return str(answer.get("stdout", f"failed {' '.join(str(answer.get('msg')).split())}"))
 
         return restart_unit(name, self.options["timeout"], call, self.terminal.show, time.monotonic)

@@ -220,12 +220,13 @@ def loss_warning(names: Iterable[str]) -> str:
     return f"Acknowledged writes may be lost: {named}." if named else ""
 
 
-def cost(moves: Sequence[Move], is_open_ended: bool = False) -> list[str]:
+def cost(moves: Sequence[Move], is_open_ended: bool = False, has_other_risks: bool = False) -> list[str]:
     """Return sentences on how switchovers affected clients: whether all writes were kept, and the longest pause.
 
     Args:
         moves: The moves. The write pause of one that was rolled back counts, too.
         is_open_ended: Whether there may be further moves, of which nothing is known.
+        has_other_risks: Whether the run may have cost writes outside its switchovers, without knowing.
     """
     gaps_ms = [move.write_gap_ms for move in moves if move.write_gap_ms is not None]
     sentences = []
@@ -233,7 +234,7 @@ def cost(moves: Sequence[Move], is_open_ended: bool = False) -> list[str]:
         unproved = is_open_ended or any(
             move.outcome in ("unknown", "incomplete") and not move.lossless for move in moves
         )
-        scope = " in the switchovers that reported success" if unproved else ""
+        scope = " in the switchovers that reported success" if unproved else " in the switchovers" * has_other_risks
         sentences.append(f"No acknowledged write was lost{scope}.")
     return [*sentences, *([f"The longest write pause was {max(gaps_ms):g} ms."] if gaps_ms else [])]
 

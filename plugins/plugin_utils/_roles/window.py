@@ -58,7 +58,7 @@ class Window:
     done: tuple[str, ...] = ()
     visits: tuple[Result, ...] = ()
     servers: tuple[Outcome, ...] = ()
-    has_unsaved_roles: bool = False
+    has_unsure_roles: bool = False
 
 
 @dataclass(frozen=True)
@@ -127,7 +127,7 @@ def read_window(description: Result, master_name: str = "", check_mode: bool = F
         done=tuple(state.get("done") or ()),
         visits=tuple(state.get("visits") or ()),
         servers=tuple(parse(Outcome, row) for row in state.get("servers") or ()),
-        has_unsaved_roles=bool(state.get("has_unsaved_roles")),
+        has_unsure_roles=bool(state.get("has_unsure_roles")),
     )
 
 
@@ -182,16 +182,15 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
     own = [*window.recorded, *concerned(window.moves)]
     moves = (*earlier, *own)
     second_masters = _second_masters(window)
-    # Writes may have been lost of which no switchover knows: in a maintenance that has failed, or on a second master
-    # that Sentinel has demoted before the run saw it.
-    has_other_risks = bool(second_masters or window.has_unsaved_roles or (window.failure and _hosts(window)))
+    # The maintenance of a host that has failed may have cost writes, of which no switchover knows.
+    is_open_ended = window.is_open_ended or bool(second_masters or (window.failure and _hosts(window)))
     sentences = (
         second_masters,
         loss_warning(move.name for move in moves if move.may_have_lost),
         _reason(window) if _was_turned_down(window, own) else window.planned_loss,
         window.summary or _hosts(window),
         _count(moves, window) if moves or not window.failure or window.is_open_ended else _reason(window),
-        *cost(moves, window.is_open_ended or has_other_risks),
+        *cost(moves, is_open_ended, window.has_unsure_roles),
         *servers.sentences(window.servers, window.done),
         window.postscript,
         *(f"Note: {note.removesuffix('.')}." for note in window.notes),

@@ -27,7 +27,9 @@ ask_service() {
     main=$(property MainPID)
     is_server "$main" || return
     echo "server $1"
-    case $(readlink "/proc/$main/exe") in *' (deleted)') echo "replaced $1" ;; esac
+    echo "main $1 $main"
+    # With a policy, the host's owner decides what an upgrade restarts.
+    [ -e /usr/sbin/policy-rc.d ] || case $(readlink "/proc/$main/exe") in *' (deleted)') echo "replaced $1" ;; esac
 }
 
 # Whether a unit runs nothing but the given servers, and the children with which they save their data.
@@ -37,7 +39,8 @@ runs_only() {
         parent=$(awk '/^PPid:/ { print $2 }' "$process/status" 2>/dev/null) || continue
         case " $2 " in
             *" ${process#/proc/} "*) ;;
-            *" $parent "*) [ "$(readlink "$process/exe")" = "$(readlink "/proc/$parent/exe")" ] || exit 1 ;;
+            # A child that has just ended has no program.
+            *" $parent "*) case $(readlink "$process/exe") in '' | "$(readlink "/proc/$parent/exe")") ;; *) exit 1 ;; esac ;;
             *) exit 1 ;;
         esac
     done
@@ -68,6 +71,7 @@ ask_package() {
 }
 
 for address in $(hostname -I 2>/dev/null); do echo "address $address"; done
+[ "$(id -u)" = 0 ] || echo "user $(id -un)"
 if (: </dev/tty) 2>/dev/null; then echo "tty yes"; fi
 while [ $# -ge 2 ]; do
     main=

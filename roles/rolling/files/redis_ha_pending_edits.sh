@@ -32,13 +32,17 @@ is_reachable() {
         { [ "$(id -u)" = 0 ] || [ "$(id -u)" = "$(stat -L -c %u "$file")" ]; } && [ -z "$(lines 'sentinel[[:space:]]+monitor' "$file")" ]
 }
 
-# Whether the permissions of the file's folder let the node's user and groups write to it.
+# Whether the permissions of the file's folder let the node's user and groups write to it. With an ACL, the group's bits
+# are the most that it grants anybody. In a sticky folder, only the owner of a file may replace it.
 may_write() {
-    awk -v folder="$(stat -L -c '%u %g %A' "${file%/*}/")" '
-        BEGIN { split(folder, it); at = 9 }
+    awk -v folder="$(ls -dn "${file%/*}/")" -v owner="$(stat -c %u "$file")" '
+        BEGIN { split(folder, it); at = it[1] ~ /[+]/ ? 6 : 9 }
         /^Uid:/ { user = $3 }
-        /^(Gid|Groups):/ { for (i = 2; i <= NF; i++) if ($i == it[2]) at = 6 }
-        END { exit user && substr(it[3], user == it[1] ? 3 : at, 1) != "w" }' "/proc/$pid/status"
+        /^(Gid|Groups):/ { for (i = 2; i <= NF; i++) if ($i == it[4]) at = 6 }
+        END {
+            if (user == it[3]) at = 3
+            exit user && (substr(it[1], at, 1) != "w" || (at != 3 && it[1] ~ /[tT]/ && user != owner))
+        }' "/proc/$pid/status"
 }
 
 # Whether the node may not replace its file: it cannot write to the folder, or it sees a read-only or single mount.

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 # Restarts a unit of systemd, but returns after ten seconds. The restart goes on, and "wait" waits for it again.
-#     sh -s -- restart|wait UNIT <redis_ha_restart.sh
+#     sh -s -- restart|wait UNIT [PID] <redis_ha_restart.sh
 #     sh -s -- reload <redis_ha_restart.sh
 # It prints "done", "failed MESSAGE", or where the unit stands, in lines of the form "WORD VALUE".
 export LC_ALL=C
@@ -19,7 +19,8 @@ if [ "$1" = restart ] && is_stopping_server; then
     # The server has refused an earlier run's signal, and systemd sends only one.
     systemctl restart --no-block -- "$unit" && kill -TERM "$pid"
 elif [ "$1" = restart ]; then
-    command=restart
+    # If the server with that PID is gone, the restart of a unit that it requires has restarted it too.
+    [ "${3:-$pid}" != "$pid" ] || command=restart
 elif [ -z "$(property Job)" ] && [ "$(property Result)" = success ]; then
     # It has ended since the last call. A start would run a unit of the type oneshot again.
     echo "done" && exit

@@ -34,6 +34,7 @@ __rolling_asked:
   now: "{{ __rolling_now }}"
   not_after: "{{ __rolling_options.not_after }}"
   cordon: "{{ __rolling_options.cordon }}"
+  rewrite_config: "{{ __rolling_options.rewrite_config }}"
   resume: "{{ __rolling_options.resume }}"
   resume_with_new_hosts: "{{ __rolling_options.resume_with_new_hosts }}"
   state_path: "{{ __rolling_path }}"
@@ -69,8 +70,9 @@ __rolling_batch:
   edits: "{{ __rolling_plan.edits }}"
   disabled: "{{ __rolling_plan.disabled }}"
   blocked_before: "{{ __rolling_plan.blocked_before }}"
+# Before ansible-core 2.19, an import in that file evaluates this again without the host's variables, hence the default.
 __rolling_maintenance_file: >-
-  {{ __rolling_hooks.files.maintenance_tasks if __rolling_options.maintenance_tasks in ['restart', 'reboot', 'upgrade'] else 'redis_ha_hook.yml' }}
+  {{ __rolling_hooks.files.maintenance_tasks if __rolling_options.maintenance_tasks | default('') in ['restart', 'reboot', 'upgrade'] else 'redis_ha_hook.yml' }}
 
 # The names of the task in redis_ha_edits.yml.
 __rolling_edit_names:

@@ -57,8 +57,15 @@ def test_upgrade_restarts_a_sentinel_that_the_package_would_have_restarted(works
         assert starts_since(site, before) == {("redis-b", 6379): 1, ("redis-b", 26379): 1}
 
 
-def test_resumed_restart_starts_the_own_unit_of_a_stopped_server(workspace):
+def test_own_units_restart_once_and_a_resumed_run_starts_that_of_a_stopped_server(workspace):
     with Site(workspace, OWN_UNITS) as site:
+        # A restart of the node then restarts the Sentinel, too.
+        site.c.write("/etc/systemd/system/store-watch.service.d/node.conf", "[Unit]\nRequires=store.service\n")
+        site.c.run("systemctl daemon-reload")
+        before = site.processes()
+        assert roll(site, "restart", rolling_hosts="redis-c").succeeded
+        assert starts_since(site, before) == {("redis-c", 6379): 1, ("redis-c", 26379): 1}
+
         site.b.run("echo 'no-such-setting 1' >>/etc/redis/store.conf")
         stopped = roll(site, "restart", **ONLY_B)
         assert "during the maintenance itself: redis-b: store could not be restarted: Job for" in stopped.message
@@ -155,8 +162,14 @@ def test_node_on_a_full_disk_is_named_and_not_killed_and_a_slow_save_is_awaited(
         assert starts_since(site, before) == {("redis-b", 6379): 1, ("redis-b", 26379): 1}
 
 
-@pytest.mark.parametrize("rewrite_config", [True, False])
-def test_former_master_in_a_folder_of_root_restarts_as_a_replica_and_gets_its_file_back(workspace, rewrite_config):
+@pytest.mark.parametrize(
+    ("permissions", "rewrite_config"),
+    [("chown root:root . && chmod 775 .", True), ("chown root:redis . redis.conf && chmod 3770 .", False)],
+    ids=["another group may write", "a sticky folder"],
+)
+def test_former_master_in_a_folder_of_root_restarts_as_a_replica_and_gets_its_file_back(
+    workspace, permissions, rewrite_config
+):
     with Site(workspace) as site:
         for host in site.hosts:
             host.write(
@@ -167,8 +180,7 @@ def test_former_master_in_a_folder_of_root_restarts_as_a_replica_and_gets_its_fi
             host.run(
                 "systemctl daemon-reload; systemctl stop redis-sentinel; mv /etc/redis/sentinel.conf /var/lib/redis"
             )
-            # The group may write, but the node is not in it.
-            host.run("chown root:root /etc/redis; chmod 775 /etc/redis; systemctl start redis-sentinel")
+            host.run(f"cd /etc/redis; {permissions}; systemctl start redis-sentinel")
         site.wait_until_healthy()
         file = site.a.read("/etc/redis/redis.conf")
         run = roll(site, "restart", rolling_hosts="redis-a", rewrite_config=rewrite_config)
@@ -176,7 +188,7 @@ def test_former_master_in_a_folder_of_root_restarts_as_a_replica_and_gets_its_fi
         since_the_restart = site.a.read("/var/log/redis/redis-server.log").rpartition("Redis is starting")[2]
         assert ("Connecting to MASTER" in since_the_restart, "REPLICAOF" in since_the_restart) == (True, False)
         assert site.a.read("/etc/redis/redis.conf") == file
-        assert ("may restart as" in run.stdout, "No acknowledged write was lost." in run.stdout) == (False, True)
+        assert ("may restart as" in run.stdout, "No acknowledged write was lost" in run.stdout) == (False, True)
 
 
 def test_one_dry_run_lists_all_that_a_pair_with_other_addresses_needs(workspace):

@@ -113,6 +113,25 @@ def test_result_variables_stay_undefined_before_roles_run_on_oldest_ansible(prog
     assert [name for name in RESULTS if f" {name}=undefined" not in shown] == [], shown
 
 
+@pytest.mark.timeout(1200)
+@pytest.mark.ci
+def test_rolling_maintenance_runs_hooks_with_imports_on_oldest_ansible(programs: Path, tmp_path: Path) -> None:
+    """For an import, the oldest ansible-core evaluates the includes above it again, without the host's variables."""
+    namespace = tmp_path / "installed/ansible_collections/redis_ha"
+    namespace.mkdir(parents=True)
+    (namespace / "sentinel").symlink_to(CHECKOUT)
+    (tmp_path / "part.yml").write_text("- name: Own task\n  debug:\n")
+    (tmp_path / "hook.yml").write_text("- import_tasks: part.yml\n")
+    given = {"rolling_maintenance_tasks": "restart", "rolling_services": [], "rolling_after_tasks": "hook.yml"}
+    given |= {"rolling_hosts": "127.0.0.3", "rolling_state_file": "state", "ansible_become": False}
+    hosts = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
+    with Deployment(host=hosts, down_after_ms=20_000) as deployment:
+        given["sentinels"] = deployment.sentinel_addresses
+        words = ["-i", ",".join(hosts), "-c", "local", "-e", json.dumps(given)]
+        shown = run(["ansible-playbook", "redis_ha.sentinel.rolling_maintenance", *words], programs, tmp_path)
+    assert ("Own task" in shown, "Every host is done: 127.0.0.3." in shown) == (True, True), shown
+
+
 @pytest.mark.ci
 def test_minimum_version_environment_has_only_oldest_ansible_core_and_redis_py(programs: Path) -> None:
     """The environment also holds the packages that ansible-core itself needs."""

@@ -41,7 +41,9 @@ def test_a_failback_passes_the_options_to_the_module(deployment: Deployment, wor
 def test_rolling_maintenance_passes_switchover_options_to_drain_and_failback(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
-    (tmp_path / "tasks.yml").write_text(json.dumps([{"name": "Maintain", "ansible.builtin.debug": {}}]))
+    # The steps keep their modules' results in Ansible's temporary folder.
+    steps = "{{ lookup('config', 'DEFAULT_LOCAL_TMP') | dirname }}/*/redis_ha_batch_*"
+    (tmp_path / "tasks.yml").write_text(json.dumps([{"shell": f"cp {steps} {tmp_path}/steps.json"}]))
     master = deployment.master()
     given = {
         "sentinels": deployment.sentinel_addresses,
@@ -62,7 +64,6 @@ def test_rolling_maintenance_passes_switchover_options_to_drain_and_failback(
     assert run.succeeded, run.stdout
     assert deployment.master() is master
     (back,) = (moved for task in run.results("Move the masters") for moved in task.get("results", ()))
-    # If a node's file has to be copied first, a later task moves the master.
-    away = next(task["seen"]["drain"] for task in run.results("") if "drain" in task.get("seen", {}))
+    away = json.loads((tmp_path / "steps.json").read_text())["seen"]["drain"]
     for moved in (away, back):
         assert moved["invocation"]["module_args"].items() >= {**ASKED, "timeout": 77}.items()

@@ -201,7 +201,7 @@ def test_a_rolling_maintenance_that_was_killed_with_the_second_host_down_resumes
     assert f"not finished: {B}. The run resumes there, and repeats its tasks." in output
     assert restarter.restarted == [A, B]
     assert_every_move_is_on_record(workspace, two_masters, before, output)
-    assert "No acknowledged write was lost." in output
+    assert "No acknowledged write was lost in the switchovers." in output
 
 
 @pytest.mark.parametrize(

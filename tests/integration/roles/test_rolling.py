@@ -420,7 +420,9 @@ def test_waiver_allows_upgrading_last_old_version_replica_that_skips_writes(
 def test_each_step_is_shown_once_where_it_happens(workspace: Workspace, tmp_path: Path) -> None:
     given: dict[str, Any] = {"rolling_hosts": "redis-1", "rolling_cordon": True}
     for stage in ("before", "maintenance", "after"):
-        (tmp_path / f"{stage}.yml").write_text(json.dumps([{"name": f"Hook {stage}", "debug": {"var": "group_names"}}]))
+        task = {"name": f"Hook {stage}", "debug": {"var": "group_names"}}
+        (tmp_path / f"{stage}_part.yml").write_text(json.dumps([task]))
+        (tmp_path / f"{stage}.yml").write_text(json.dumps([{"import_tasks": f"{stage}_part.yml"}]))
         given[f"rolling_{stage}_tasks"] = f"{tmp_path}/{stage}.yml"
     with Deployment(replicas=2, host=HOSTS[:3], down_after_ms=15_000) as three:
         shorten_sentinel_info_period(three.sentinels)
@@ -456,3 +458,13 @@ def test_failed_step_sends_every_host_of_the_batch_to_its_failure_tasks(workspac
         run = roll(workspace, five, restarter.url, tmp_path / "state.json", **given, **hook)
     assert [it["rolling_result.stage"] for it in run.results("Hook")] == ["wait", "wait"], run.stdout
     assert run.message.startswith("Stopped at redis-4, redis-5, while waiting for its servers: ")
+
+
+def test_hook_that_gets_the_roles_host_yml_stops_instead_of_looping(
+    fleet: Deployment, workspace: Workspace, tmp_path: Path
+) -> None:
+    (tmp_path / "host.yml").write_text("- debug:\n")
+    (tmp_path / "before.yml").write_text("- include_tasks: host.yml\n")
+    given = {"rolling_hosts": "redis-5", "rolling_before_tasks": str(tmp_path / "before.yml")}
+    run = roll(workspace, fleet, "http://127.0.0.1:1", tmp_path / "state.json", **given)
+    assert run.message.startswith("Stopped at redis-5, in rolling_before_tasks: redis-5: Your tasks have included")

@@ -140,16 +140,21 @@ def _findings(answer: Answer) -> Iterator[str]:
         yield f"cannot keep pending edits of its configuration, so a switchover may erase them: {why}"
 
 
-def unsaved_role_warnings(groups: Iterable[MasterGroup], answers: Iterable[Answer], hosts: Sequence[str]) -> list[str]:
+def unsaved_role_warnings(
+    groups: Sequence[MasterGroup], answers: Sequence[Answer], hosts: Sequence[str], rewrite_config: bool
+) -> list[str]:
     """Warn if a node on one of ``hosts`` has no configuration file, or one that nobody writes its role into."""
-    found = {answer.item.host for answer in answers if _without_role(answer)}
+    lent = {(answer.item.host, file) for answer in answers for file in answer.files("lendable")}
     # A node that does not answer reports neither a file nor a process.
-    found |= {node.host for group in groups for node in group.nodes if node.process.pid and not node.config_file}
+    nodes = [node for group in groups for node in group.nodes if node.process.pid]
+    found = {answer.item.host for answer in answers if _without_role(answer)}
+    found |= {it.host for it in nodes if not (it.config_file and (rewrite_config or (it.host, it.config_file) in lent))}
     affected = [host for host in hosts if host in found]
     warning = (
         f"On {abridged(affected)}, a node cannot save its role in a file, so it may restart as a second master."
         " The run then demotes it, but writes that have reached it are lost."
-        " Give it a file that it can write, or first stop the clients that do not ask Sentinel."
+        f" Give it a file that it can write{'' if rewrite_config else ' and set rewrite_config=true'}, or first stop"
+        " the clients that do not ask Sentinel."
     )
     return [warning] if affected else []
 

@@ -19,6 +19,8 @@ from ..._records.parser import Message, Names
 
 NODE_SERVICE, SENTINEL_SERVICE = DEFAULT_SERVICES = ("redis-server", "redis-sentinel")
 USUAL_SERVICES = ("redis-server", "redis", "valkey-server", "valkey", "redis-sentinel", "valkey-sentinel")
+_SERVER_PACKAGE = re.compile(r"(^|/)(redis|valkey)\d*(-stack)?(-server|-sentinel|-tools)?($|[*=<>:_]|-\d)")
+"""A package of the servers, which may be given with a version, as a pattern or as a file."""
 
 
 def facts(output: str, word: str) -> list[str]:
@@ -111,21 +113,16 @@ def questions(look: Look) -> list[str]:
     units = filter(None, (server.unit for server in look.servers))
     asked = {
         "servers": [" ".join(str(server.pid) for server in look.servers if server.pid)],
-        "service": dict.fromkeys([*look.restarts, *units, *USUAL_SERVICES, *server_packages(look.packages)]),
+        "service": dict.fromkeys([*look.restarts, *units, *USUAL_SERVICES]),
         # A package may also be given by a version, a pattern or a file.
         "package": [it for it in look.packages if re.fullmatch(r"[a-z0-9+-]+", it)],
     }
     return [word for kind, names in asked.items() for name in names for word in (kind, name)]
 
 
-def server_packages(packages: Names) -> list[str]:
-    """Return the packages of Redis and Valkey. An upgrade keeps them from restarting their services themselves."""
-    return [name for name in packages if re.search(r"(^|/)(redis|valkey)[^/]*$", name)]
-
-
 def installs(packages: object) -> dict[str, Any]:
     """Split ``rolling_packages`` into the other packages, which are installed as usual, and those of the servers."""
-    own = server_packages(listed(packages))
+    own = [name for name in listed(packages) if _SERVER_PACKAGE.search(name)]
     parts = [([name for name in listed(packages) if name not in own], {}), (own, {"SYSTEMD_OFFLINE": "1"})]
     return {"installs": [{"names": names, "environment": environment} for names, environment in parts if names]}
 
@@ -146,10 +143,15 @@ def services_to_restart(look: Look) -> list[str]:
     return list(dict.fromkeys(map(look.unit_of, filter(None, found))))
 
 
-def services_with_replaced_programs(look: Look) -> list[str]:
-    """Return the services that an upgraded package would have restarted, if the upgrade had let it."""
-    of_packages = (*USUAL_SERVICES, *server_packages(look.packages)) if look.maintenance == "upgrade" else ()
-    return [look.unit_of(name) for name in look.facts("replaced") if name in of_packages]
+def services_now(planned: Look, look: Look) -> list[str]:
+    """Return the services to restart, from the look of the plan and from one just before the restart."""
+    # Since the plan, the user's tasks may have stopped a server, and Sentinel may be running a script in its unit.
+    shown = services_to_restart(planned) if planned.stdout and look.has_default_services else []
+    services = list(dict.fromkeys([*shown, *services_to_restart(look)]))
+    # The packages would have restarted these, if the upgrade had let them.
+    replaced = set(look.facts("replaced")).intersection(USUAL_SERVICES) - set(planned.facts("replaced"))
+    more = set(map(look.unit_of, replaced)) - set(map(look.unit_of, services))
+    return [*services, *sorted(more if look.maintenance == "upgrade" else ())]
 
 
 def missing_services(look: Look, services: Iterable[str]) -> list[str]:
@@ -171,7 +173,7 @@ def servers_left_running(look: Look) -> list[Server]:
     units = set(map(look.unit_of, services))
     others = [it for it in look.servers if it.pid and not {look.fact_of("within", it.pid), look.own_unit(it)} & units]
     if not look.has_default_services:
-        return [server for server in others if look.fact_of("within", server.pid)]
+        return [server for server in others if services and look.fact_of("within", server.pid)]
     # A service whose main process is no server may start any of them, for example in a container.
     may_start_others = units - set(map(look.unit_of, look.facts("server")))
     return others if look.facts("systemd") and not may_start_others & set(map(look.unit_of, look.running)) else []

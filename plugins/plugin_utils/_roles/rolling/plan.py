@@ -21,6 +21,7 @@ from ..._common.results import Result
 from ..._records.health import Health, MasterView, root_causes
 from ..._records.parser import Names, parse
 from ..checks import CURED_BY_A_MOVE
+from ..task_files import READY_MADE
 from .blocked_replicas import Repair, plan_repairs, read_blockers, reopen_hosts
 from .edits import Answer, calls, checksums, left_out, survey, unsaved_role_warnings
 from .look import Look, Server, disabled_units, services_to_restart
@@ -89,6 +90,7 @@ class PlanInput:
     min_replicas: int
     give_back: bool
     cordon: bool
+    rewrite_config: bool
     resume: bool
     resume_with_new_hosts: bool
     waivers: Names
@@ -148,18 +150,21 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         doubts.append(f"A real run cannot write the state file {inputs.state_path}. Create its folder.")
     sentinels = sorted({sentinel.address for group in groups for sentinel in group.sentinels})
     in_turn = [host for batch in order for host in batch]
-    unsaved_roles = unsaved_role_warnings(groups, inputs.answers, in_turn)
+    unsaved_roles = unsaved_role_warnings(groups, inputs.answers, in_turn, inputs.rewrite_config)
+    edits, edit_lines = survey(inputs.answers, wanted)
+    # A node's role after its restart is sure only if the run writes it, and no tasks of the user can replace the file.
+    sure = [host for host in edits["hosts"] if inputs.looks.get(host, inputs).maintenance in READY_MADE]
+    has_unsure_roles = bool(unsaved_roles) or any(group.on(set(in_turn) - set(sure)) for group in groups)
     units = {it.address: look.own_unit(it) for look in inputs.looks.values() for it in look.servers}
     record = replace(
         record,
         is_open=True,
         units={**record.units, **{address: unit for address, unit in units.items() if unit}},
-        has_unsaved_roles=record.has_unsaved_roles or bool(unsaved_roles),
+        has_unsure_roles=record.has_unsure_roles or has_unsure_roles,
         sentinels=tuple(sentinels),
         asked_sentinels=_normalize_sentinels(inputs.sentinels),
         blocked_before=_list_blocked_before(inputs, groups, record),
     )
-    edits, edit_lines = survey(inputs.answers, wanted)
     edit_lines += left_out(groups, wanted, left)
     warnings = [*_warn_of_failing_starts(inputs), *refused_writes(inputs.masters, groups, in_turn)]
     warnings += [*warn_of_unmatched_sentinels(groups), *(repair.warning for repair in repairs)]

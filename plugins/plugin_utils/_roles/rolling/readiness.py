@@ -97,9 +97,24 @@ def _other_machine(look: Look, groups: Sequence[MasterGroup], host: str) -> list
 
 
 def _lacks(look: Look) -> Iterator[Finding]:
+    if look.needs_host and look.facts("within") and (user := "".join(look.facts("user"))):
+        yield Finding(
+            f"{look.maintenance} runs as {user}, and normally needs root. Check ansible_become and ansible_become_user."
+        )
     if look.maintenance in ("restart", "upgrade"):
         yield from _service_findings(look)
-    if look.maintenance == "upgrade" and not look.packages:
+    if look.maintenance == "upgrade":
+        yield from _package_findings(look)
+    if look.maintenance == "reboot" and look.is_local:
+        yield Finding("reboot fails, because the connection is local. Log in by SSH, or use your own tasks.")
+    if disabled := disabled_units(look):
+        yield Finding(
+            f"{' and '.join(disabled)} may not start after the reboot. First run: systemctl enable {' '.join(disabled)}."
+        )
+
+
+def _package_findings(look: Look) -> Iterator[Finding]:
+    if not look.packages:
         yield Finding("rolling_packages is empty, so nothing is upgraded. Name the servers' packages there.")
     if absent := look.facts("no_package"):
         yield Finding(
@@ -114,12 +129,6 @@ def _lacks(look: Look) -> Iterator[Finding]:
     if held := look.facts("held"):
         yield Finding(
             f"upgrade fails if there is a newer version of a held package: {', '.join(held)}. Run apt-mark unhold first."
-        )
-    if look.maintenance == "reboot" and look.is_local:
-        yield Finding("reboot fails, because the connection is local. Log in by SSH, or use your own tasks.")
-    if disabled := disabled_units(look):
-        yield Finding(
-            f"{' and '.join(disabled)} may not start after the reboot. First run: systemctl enable {' '.join(disabled)}."
         )
 
 

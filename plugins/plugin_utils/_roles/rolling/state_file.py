@@ -72,7 +72,7 @@ class Record:
         checksums: The checksums of the nodes' config files at the time of the last plan.
         servers: Whether each server on the hosts that were begun has been restarted, and its versions.
         units: Address of a server -> its own unit of systemd. A server that is stopped no longer shows that.
-        has_unsaved_roles: Whether a plan has warned that a node may restart as a second master.
+        has_unsure_roles: Whether a node may have restarted as a second master without the run seeing it.
     """
 
     maintenance: str = ""
@@ -94,7 +94,7 @@ class Record:
     blocked_before: tuple[str, ...] = ()
     servers: tuple[Outcome, ...] = ()
     units: Mapping[str, str] = field(default_factory=dict)
-    has_unsaved_roles: bool = False
+    has_unsure_roles: bool = False
 
     def as_result(self) -> dict[str, Any]:
         optional = {
@@ -106,7 +106,7 @@ class Record:
             "checksums": dict(self.checksums),
             "servers": [asdict(server) for server in self.servers],
             "units": dict(self.units),
-            "has_unsaved_roles": self.has_unsaved_roles,
+            "has_unsure_roles": self.has_unsure_roles,
         }
         return {
             "format": STATE_FORMAT,
@@ -183,7 +183,7 @@ def read_record(state: object) -> Record:
         checksums=found["checksums"] if isinstance(found.get("checksums"), dict) else {},
         servers=tuple(parse(Outcome, row) for row in _rows(found, "servers", {"address", "host"})),
         units=found["units"] if isinstance(found.get("units"), dict) else {},
-        has_unsaved_roles=found.get("has_unsaved_roles") is True,
+        has_unsure_roles=found.get("has_unsure_roles") is True,
     )
 
 

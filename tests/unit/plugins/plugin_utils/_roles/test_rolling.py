@@ -84,6 +84,7 @@ def asked(masters: Mapping[str, Any], **more: Any) -> dict[str, Any]:
         "groups": {"redis": list(HOSTS)},
         "serial": 1,
         "min_replicas": 1,
+        "rewrite_config": True,
         "waivers": [],
         "state": "",
         "now": NOW,

@@ -13,6 +13,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move_back
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.look import (
     Look,
     installs,
+    services_now,
     services_to_restart,
 )
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.plan import plan
@@ -83,6 +84,9 @@ CASES: dict[str, tuple[str, dict[str, Any], dict[str, Any], str, str]] = {
         "warnings",
         "may not restart the server on port 6379",
     ),
+    "a list that a hook will set": (BOTH, HOOK | listed(), units("a", "b"), "", ""),
+    "no root": (BOTH, {}, units("a", "b", more="user deploy"), "warnings", "runs as deploy, and normally needs root"),
+    "own tasks without root": (BOTH, OWN_TASKS, units("a", "b", more="user deploy"), "", ""),
     "a list with an alias": (NODE, listed("redis"), units("a", "", "redis", more="unit redis a"), "", ""),
     "a list, and a container": (NODE, listed("a"), has("a", more="server a"), "", ""),
     "Valkey by init scripts": (NODE, {}, has("valkey-server", manager=""), "refusal", "no service redis-server to"),
@@ -173,6 +177,23 @@ def test_services_to_restart(case: str) -> None:
     assert services_to_restart(parse(Look, look_at(host, own, seen))) == services
 
 
+REPLACED = "replaced redis-server\n"
+SINCE_THE_PLAN = {
+    "a script of Sentinel": ({}, units("a", "b"), units("a", "", "b", more="within 22 b"), ["a", "b"]),
+    "a hook has stopped a service": ({}, has("redis-server"), has("redis-server", more=UNUSED_DEFAULT), DEFAULTS[:1]),
+    "a hook has opened the host": ({}, NO_SSH, units("a", "b"), ["a", "b"]),
+    "the package would restart it": (UPGRADE | listed("a"), has("a"), has("a", more=REPLACED), ["a", "redis-server"]),
+    "it was replaced before": (UPGRADE | listed("a"), has("a", more=REPLACED), has("a", more=REPLACED), ["a"]),
+    "no upgrade": (listed("a"), has("a"), has("a", more=REPLACED), ["a"]),
+}
+
+
+@pytest.mark.parametrize("case", SINCE_THE_PLAN)
+def test_restart_keeps_to_the_plan_and_to_what_the_host_shows_then(case: str) -> None:
+    own, *looks, services = SINCE_THE_PLAN[case]
+    assert services_now(*(parse(Look, look_at(BOTH, own, seen)) for seen in looks)) == services
+
+
 def test_plan_lists_the_units_and_stores_them_for_a_resumed_run() -> None:
     found = planned(BOTH, {}, units("store", "watch"))
     assert "  2. redis-3: has no master now; restarts store, watch" in found["lines"]
@@ -180,8 +201,8 @@ def test_plan_lists_the_units_and_stores_them_for_a_resumed_run() -> None:
 
 
 def test_only_the_servers_packages_are_kept_from_restarting_their_services() -> None:
-    assert installs("redis-server,prometheus-redis-exporter,/tmp/valkey-9.rpm")["installs"] == [
-        {"names": ["prometheus-redis-exporter"], "environment": {}},
+    assert installs("redis-server,redis-exporter,/tmp/valkey-9.rpm")["installs"] == [
+        {"names": ["redis-exporter"], "environment": {}},
         {"names": ["redis-server", "/tmp/valkey-9.rpm"], "environment": {"SYSTEMD_OFFLINE": "1"}},
     ]
 

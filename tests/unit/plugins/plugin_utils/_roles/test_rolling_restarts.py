@@ -84,11 +84,18 @@ def test_host_that_an_older_release_has_begun_is_not_said_to_be_untouched():
 
 
 @pytest.mark.parametrize(
-    ("seen", "is_vouched"),
-    [("kept 1 /a", True), ("read_only /a\nkept 1 /a", False), ("read_only /a\nlendable /a\nkept 1 /a", True)],
+    ("seen", "more", "is_vouched"),
+    [
+        ("kept 1 /a", {}, True),
+        ("read_only /a\nkept 1 /a", {}, False),
+        ("read_only /a\nlendable /a\nkept 1 /a", {}, True),
+        ("unreachable /a", {}, False),
+        ("kept 1 /a", {"rewrite_config": False}, False),
+        ("kept 1 /a", {"looks": {"redis-2": {"maintenance": "/own.yml"}}}, False),
+    ],
 )
-def test_summary_vouches_only_for_the_switchovers_if_a_node_may_restart_as_a_master(seen, is_vouched):
-    first = plan(asked(with_files(), answers=[answer("redis-2", seen)]))["state"]
+def test_summary_vouches_only_for_the_switchovers_if_a_node_may_restart_as_a_master(seen, more, is_vouched):
+    first = plan(asked(with_files(), answers=[answer("redis-2", seen)], **more))["state"]
     resumed = plan(asked(with_files(), state={**first, "done": ["redis-2"]}))["state"]
     said = headline({**resumed, "moves": [{**row("shop", "switched", 1, 2), "lossless": True}]})
     assert ("was lost. " in f"{said} ", "was lost in the switchovers" in said) == (is_vouched, not is_vouched)
