@@ -71,6 +71,7 @@ class MasterGroup:
         nodes: All nodes, including the master.
         sentinels: All Sentinels.
         needed: How many Sentinels must stay: enough for the quorum, and for a majority of all that are known.
+        known: The most Sentinels that any of them counts.
     """
 
     name: str
@@ -78,6 +79,7 @@ class MasterGroup:
     nodes: tuple[Node, ...]
     sentinels: tuple[Sentinel, ...]
     needed: int
+    known: int = 0
 
     def on(self, hosts: Iterable[str]) -> list[Node]:
         """Return the nodes that are on these hosts."""
@@ -190,7 +192,7 @@ def _group(name: str, view: MasterView, machines: Machines) -> MasterGroup:
     sentinels = tuple(_sentinel(row, host[row.address]) for row in rows)
     known = max((1 + len(row.sentinels) for row in rows), default=0)
     quorum = max((row.quorum for row in rows), default=0)
-    return MasterGroup(name, view.master, nodes, sentinels, max(quorum, known // 2 + 1))
+    return MasterGroup(name, view.master, nodes, sentinels, max(quorum, known // 2 + 1), known)
 
 
 def with_stopped_sentinels(groups: Sequence[MasterGroup], in_hand: Sequence[str]) -> list[MasterGroup]:

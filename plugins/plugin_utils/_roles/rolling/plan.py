@@ -171,9 +171,10 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
     warnings += [f"Warning: {obstacle}" for obstacle in shared_machine_obstacles(groups, in_turn)]
     doubts += [*unsaved_roles, *failed_save_warnings(inputs.masters, groups, in_turn)]
     doubts += limit_warnings(groups, in_turn, inputs.selected)
+    outsiders = [] if inputs.wanted else _outside_the_inventory(groups)
     return {
         **nothing,
-        "notes": doubts,
+        "notes": [*doubts, *outsiders],
         "servers": _servers(groups, wanted, record),
         "disabled": {host: disabled_units(look) for host, look in inputs.looks.items()},
         "edits": edits,
@@ -187,6 +188,7 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
             *description,
             *again,
             *_plan_lines(groups, order, record, inputs.looks),
+            *outsiders,
             *warnings,
             *(f"Warning: {doubt}" for doubt in doubts),
             *edit_lines,
@@ -225,10 +227,24 @@ def _match_hosts(
         raise RefusalError("\n".join([*([] if is_hopeless else [str(refusal)]), *_once_matched(inputs)])) from None
 
 
+def _as_if_healthy(
+    inputs: PlanInput, hosts: Mapping[str, Sequence[str]], named: Sequence[str] = ()
+) -> list[MasterGroup]:
+    """Return the masters as if every server answered and was in sync, so that only lasting obstacles are left.
+
+    A node that cannot be identified counts too.
+    """
+    views = {
+        name: replace(view, nodes=tuple(replace(row, foreign=False) for row in view.nodes))
+        for name, view in inputs.masters.items()
+    }
+    return [group.restored([*hosts, ""]) for group in read_groups(views, hosts, named, inputs.shared) if group.master]
+
+
 def _by_address(inputs: PlanInput) -> list[MasterGroup]:
-    """Return the masters as if each address of a node were a host of the inventory."""
+    """Return the masters as if they were healthy, and each address of a node were a host of the inventory."""
     addresses = {host_part(row.address) for view in inputs.masters.values() for row in view.nodes}
-    return read_groups(inputs.masters, {address: [address] for address in addresses})
+    return _as_if_healthy(inputs, {address: [address] for address in addresses})
 
 
 def _once_matched(inputs: PlanInput) -> list[str]:
@@ -325,7 +341,7 @@ def _remaining_batches(
     first = [host for repair in repairs for host in repair.hosts] or cordoned
     later = batches(restored, others, max(1, inputs.serial), inputs.min_replicas, first)
     # What follows from a failed check is no obstacle of its own.
-    healed = [group.restored(list(inputs.hosts)) for group in restored if group.master] if unhealthy else restored
+    healed = _as_if_healthy(inputs, inputs.hosts, record.hosts) if unhealthy else restored
     obstacles = [unhealthy, *takedown_obstacles(healed, others, inputs.min_replicas)]
     if any(obstacles[1:]) and not all(
         node.host for group in groups for node in group.nodes if group.touched_by(others)
@@ -336,6 +352,12 @@ def _remaining_batches(
 
 def _has_cordoned_replica_in_sync(group: MasterGroup, hosts: Sequence[str]) -> bool:
     return any(node.is_eligible and node.is_cordoned and node.address != group.master for node in group.on(hosts))
+
+
+def _outside_the_inventory(groups: Sequence[MasterGroup]) -> list[str]:
+    """Name the Sentinels that a maintenance of every host leaves running."""
+    unmatched = abridged(sorted({it.address for group in groups for it in group.sentinels if not it.host}))
+    return [f"Sentinels that match no inventory host are not maintained: {unmatched}."] if unmatched else []
 
 
 def _outside_limit(hosts: Sequence[str], selected: Sequence[str]) -> str:

@@ -44,7 +44,7 @@ def takedown_obstacles(groups: Sequence[MasterGroup], hosts: Sequence[str], min_
 def one_machine_obstacle(groups: Sequence[MasterGroup]) -> str:
     """Return the refusal for a master whose nodes are all on one host; empty if there is none."""
     for group in groups:
-        if group.master and len(hosts := {node.host for node in group.nodes}) == 1 and all(hosts):
+        if group.master and group.nodes[1:] and len(hosts := {node.host for node in group.nodes}) == 1 and all(hosts):
             return f"all nodes of {group.name} are on one host, so no other can take over. Instead, {_BY_HAND}"
     return ""
 
@@ -75,6 +75,11 @@ def _too_few_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
         return ""
     if len(others) >= group.needed:
         remedy = f"First bring back {', '.join(it.address for it in others if not it.is_reachable)}."
+    elif group.known > total:
+        remedy = (
+            f"One of them counts {group.known}, perhaps because it has two addresses for a peer. "
+            f"Compare their answers to SENTINEL SENTINELS {group.name}."
+        )
     elif 2 * left > total:
         remedy = f"Send every Sentinel SENTINEL SET {group.name} quorum {left}."
     else:
@@ -119,7 +124,7 @@ def _too_few_replicas(group: MasterGroup, batch: Sequence[str], min_replicas: in
     advice = f"Add a replica, or set rolling_min_replicas={left}.{price * (left == 0)}"
     advice = f"First bring back {missing}; the playbook status says how." if missing else advice
     if left < 0:
-        return f"no node of {group.name} that is in sync would be left. {advice}"
+        return f"no node of {group.name} that is in sync would be left. {advice if missing else 'Add a replica.'}"
     least = f"{min_replicas} {'is' if min_replicas == 1 else 'are'} required (rolling_min_replicas)"
     return f"{counted(left, 'replica')} of {group.name} in sync would be left, and {least}. {advice}"
 

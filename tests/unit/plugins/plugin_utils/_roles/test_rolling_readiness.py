@@ -288,3 +288,29 @@ def test_failed_check_hides_no_obstacle_and_its_consequence_is_not_told() -> Non
     check, replicas = obstacles({"shop": master(6379, (1, 2), state="dead")}, health=health)
     assert ("none is fit" in check, "set rolling_min_replicas=0." in replicas) == (True, True)
     assert len(obstacles({"shop": master(6379, (1, 2, 3), state="dead")}, health=health)) == 1
+
+
+@pytest.mark.parametrize("more", [{}, {"hosts": ELSEWHERE}], ids=["matched", "other addresses"])
+def test_servers_that_the_controller_cannot_reach_are_not_called_missing_or_down(more) -> None:
+    view = master(6379, (1, 2), state="unreachable", foreign=True)
+    view["sentinels"][1:] = [{**it, "error": "the name cannot be resolved"} for it in view["sentinels"][1:]]
+    health = [{"item": "shop", "checks": [{"name": "sentinels_reachable", "status": "critical", "detail": "no"}]}]
+    _cause, replicas = obstacles({"shop": view}, health=health, **more)
+    assert "set rolling_min_replicas=0." in replicas
+
+
+def test_sentinel_that_counts_a_peer_twice_is_not_blamed_on_the_quorum() -> None:
+    view = master(6379, (1, 2, 3))
+    view["sentinels"][0]["sentinels"] = [{"address": "a peer"}] * 3
+    (only,) = obstacles({"shop": view})
+    assert ("One of them counts 4" in only, "quorum" in only) == (True, False)
+
+
+def test_master_without_a_replica_is_told_to_get_one() -> None:
+    assert obstacles({"shop": master(6379, (1,))}, min_replicas=0)[0].endswith("would be left. Add a replica.")
+
+
+@pytest.mark.parametrize(("wanted", "is_named"), [("", True), ("redis-1", False)])
+def test_maintenance_of_every_host_names_a_sentinel_that_it_leaves_out(wanted: str, is_named: bool) -> None:
+    notes = plan(asked({"shop": master(6379, (1, 2, 3), (1, 2, 13))}, wanted=wanted))["notes"]
+    assert notes == ["Sentinels that match no inventory host are not maintained: 192.0.2.13:26379."] * is_named
