@@ -15,3 +15,7 @@ bugfixes:
   - >-
     failover and replace_host roles - A hook may include any role of the collection. That role used to overwrite the
     results of the outer one, which then lost its summary or its pre-check, or named the wrong report.
+  - >-
+    drill - The plan now warns if a ``systemctl`` stop or start command would miss the master, also if it would hit
+    another server. If the master has a unit of its own, the warning has the values to set.
+  - drill - A master that kept answering is no longer reported as possibly stopped.

@@ -9,7 +9,6 @@ redis_ha.sentinel.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from typing import Any
@@ -30,6 +29,7 @@ from .._records.task import TaskResult
 from .._records.versions import is_known_as_older
 from .._terminal.moves import drill_lines
 from .checks import waived_for_a_move
+from .drill_units import unit_of, wrong_units
 from .history import read_history
 
 
@@ -41,7 +41,7 @@ class DrillRun:
         hosts: Inventory host -> its addresses.
         selected: The hosts of ``--limit``; none without a limit.
         history: The text of the history file.
-        trial: The result of :attr:`trial_command`, which only a dry run runs.
+        trial: The result of redis_ha_look.sh on the master's host, if it was asked :attr:`questions`.
         other_steps: The results of the tasks that start watch_failover, wait for that module, and clean up.
         back: The switchover that moved the master back.
         cause: The result of the task that failed.
@@ -84,10 +84,16 @@ class DrillRun:
         return self.host or host_of(self.expected_master, self.hosts)
 
     @property
-    def trial_command(self) -> str:
-        """Return a command that changes nothing, and needs what the stop command needs, as far as that is known."""
-        unit = re.fullmatch(r"systemctl (?:stop|kill)(?: --signal=\w+)? (\w[\w@.:-]*)", self.stop_command)
-        return f"systemctl is-active {unit[1]}" if unit else "true"
+    def master_pid(self) -> int:
+        """Return the process ID that the master reports; 0 if it is unknown."""
+        return next((node.process_id for node in self.precheck.snapshot.nodes if node.address == self.old_master), 0)
+
+    @property
+    def questions(self) -> list[str]:
+        """Return the arguments of redis_ha_look.sh. A real run has none, unless a command names a unit."""
+        units = dict.fromkeys(filter(None, map(unit_of, (self.stop_command, self.start_command))))
+        services = [word for unit in units for word in ("service", unit)]
+        return ["servers", str(self.master_pid), *services] if units or self.check_mode else []
 
 
 def refusal(run: DrillRun) -> str:
@@ -136,7 +142,8 @@ def refusal(run: DrillRun) -> str:
 
 
 def _login_refusal(run: DrillRun) -> str:
-    if not run.trial.unreachable:
+    # A real run tries again with its stop command.
+    if not (run.check_mode and run.trial.unreachable):
         return ""
     return (
         f"The drill needs {run.host_to_stop}, but Ansible cannot log in ({clean(run.trial.reason).rstrip('.')}). "
@@ -181,14 +188,23 @@ def plan_lines(run: DrillRun) -> list[str]:
     )
     if run.trial and not run.trial.unreachable and run.trial.raw.get("rc") != 0:
         lines.append(
-            f"warning   the command {run.trial_command} fails on {run.host_to_stop} ({clean(_error_output(run.trial))}). "
-            "Check become and Python there, and the service in drill_stop_command and drill_start_command."
+            f"warning   a harmless command fails on {run.host_to_stop} ({clean(_error_output(run.trial))}). "
+            "Check become and Python there."
         )
+    if advice := _wrong_units(run):
+        lines.append(f"warning   The drill's commands would miss the master. {advice}")
     nodes = run.precheck.snapshot.nodes
     hosts = {run.host_to_stop, *(host_of(node.address, run.hosts) for node in nodes)}
     if run.selected and (outside := sorted(hosts - {"", *run.selected})):
         lines.append(f"warning   {beyond_limit(outside)}")
     return lines
+
+
+def _wrong_units(run: DrillRun) -> str:
+    if run.trial.raw.get("rc") != 0:
+        return ""
+    commands = {"drill_stop_command": run.stop_command, "drill_start_command": run.start_command}
+    return wrong_units(commands, run.master_pid, run.host_to_stop, run.trial.raw.get("stdout", ""))
 
 
 def step_failure(run: DrillRun) -> str:
@@ -233,17 +249,17 @@ def _failure_message(run: DrillRun) -> str:
     # Ansible may give a rescue no cause, and an empty message would count as success.
     text = (cause.msg or step_failure(run) or cause.reason).strip()
     text += "." * (text[-1:].isalnum() and (stop.failed or start.failed))
+    kept_running = run.watch.error == "master_not_stopped"
     if stop.failed:
         # The watch fails later, and knows only that the master has not stopped.
         text += f" The stop command failed: {_error_output(stop)}. It runs with become, unless drill_become is false."
-    if stop and (not start or start.failed or start.unreachable):
+    if stop and (not start or start.failed or start.unreachable) and not (stop.failed and kept_running):
         # The cause may be the loss of another host.
         if start.unreachable and (why := start.msg.strip()) not in text:
             text += f" {why}"
         text += f" The start command failed: {_error_output(start)}." * bool(start.raw.get("stderr"))
-        text += (
-            f" The master {run.expected_master} may still be stopped: run {run.start_command} on {run.host_to_stop}."
-        )
+        stopped = "Whatever the stop command has reached" if kept_running else f"The master {run.expected_master}"
+        text += f" {stopped} may still be stopped: run {run.start_command} on {run.host_to_stop}."
     new = run.watch.new_master
     if stop and not stop.failed and not new and not run.watch.error:
         text += (
@@ -257,7 +273,7 @@ def _failure_message(run: DrillRun) -> str:
             else "Fix the error, then run the failback command"
         )
         text += f" The master failed over to {new} and was not moved back. {advice}."
-    return text
+    return f"{text} {_wrong_units(run)}".rstrip() if kept_running or start.failed else text
 
 
 def _switchover_to_compare_with(run: DrillRun) -> dict[str, Any] | None:
@@ -308,7 +324,7 @@ def flow(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
     return {
         "refusal": refusal(run),
         "host": run.host_to_stop,
-        "trial": run.trial_command,
+        "questions": run.questions,
         "plan": plan_lines(run),
         "step_failure": step_failure(run),
         "result": result,

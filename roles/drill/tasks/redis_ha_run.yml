@@ -42,10 +42,11 @@
     - name: Verify that the master is the expected one
       ansible.builtin.import_tasks: refuse.yml
 
-    # A real run finds this out with its stop command, before anything has moved.
+    # It tests the login, and finds the unit in which the master runs.
     - name: Try a harmless command on the master's host
       ansible.builtin.command:
-        cmd: "{{ __drill_flow.trial }}"
+        argv: "{{ ['/bin/sh', '-s', '--'] + __drill_flow.questions }}"
+        stdin: "{{ lookup('ansible.builtin.file', role_path ~ '/../rolling/files/redis_ha_look.sh') }}"
       delegate_to: "{{ __drill_flow.host }}"
       become: "{{ __drill_options.become }}"
       check_mode: false
@@ -54,7 +55,7 @@
       ignore_errors: true
       ignore_unreachable: true
       register: __drill_trial
-      when: __drill_guard.check_mode
+      when: __drill_flow.questions | length > 0
 
     - name: Show the plan
       redis_ha.sentinel.say:

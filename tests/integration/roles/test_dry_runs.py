@@ -175,4 +175,4 @@ def test_dry_run_of_a_drill_refuses_an_unreachable_host_and_warns_of_a_missing_s
     assert refused.message.startswith("The drill needs redis-1, but Ansible cannot log in ("), refused.stdout
     run = site.run("drill", {"redis-1": site.having("valkey-server")}, check=True, **given)
     assert run.succeeded, run.stdout
-    assert "systemctl is-active redis-server fails on redis-1" in run.result("Show the plan")["msg"][-1]
+    assert "On redis-1, the unit redis-server is not running." in run.result("Show the plan")["msg"][-1]

@@ -101,6 +101,105 @@ def test_drill_plan_shows_host_stop_and_start_commands_and_expected_downtime() -
     assert "pause for 6 to 9 s" in told
 
 
+FREEZE, THAW = "systemctl kill --signal=SIGSTOP", "systemctl kill --signal=SIGCONT"
+IN_STORE = "within 70 store\nsystemd yes\nservice store\nunit store store\nmain store 70\n"
+OWN_STORE = f"{IN_STORE}own 70 store\n"
+DEFAULT_UNIT = "systemd yes\nservice redis-server\nunit redis-server redis-server\n"
+SET_STOP, SET_START = f"-e \"drill_stop_command='{FREEZE} store'\"", f"-e \"drill_start_command='{THAW} store'\""
+SET_BOTH = f"The master runs in the unit store, so set: {SET_STOP} {SET_START}"
+NO_VALUES = "Set drill_stop_command and drill_start_command to act on the master alone, which reports the PID 70."
+
+
+def looked(stdout: str, pid: int | None = 70, **more: Any) -> dict[str, Any]:
+    nodes = [{"address": NEW, "process_id": 80}, {"address": OLD, "process_id": pid}]
+    given = {
+        "stop_command": f"{FREEZE} redis-server",
+        "start_command": f"{THAW} redis-server",
+        "precheck": {"snapshot": {"master": OLD, "nodes": nodes}},
+        "trial": {"rc": 0, "stdout": stdout},
+    }
+    return flow(seen(**given | more))
+
+
+def warnings_of(found: dict[str, Any]) -> list[str]:
+    return [line for line in found["plan"] if line.startswith("warning")]
+
+
+@pytest.mark.parametrize(
+    ("stdout", "cause", "remedy"),
+    [
+        (OWN_STORE, "the unit redis-server is not running", SET_BOTH),
+        (f"{OWN_STORE}{DEFAULT_UNIT}stopped redis-server", "the unit redis-server is not running", SET_BOTH),
+        (f"{OWN_STORE}{DEFAULT_UNIT}main redis-server 9", "runs another server than the master", SET_BOTH),
+        (f"{OWN_STORE}{DEFAULT_UNIT}", "the unit redis-server does not run the master", SET_BOTH),
+        (IN_STORE, "the unit redis-server is not running", NO_VALUES),
+        (f"{DEFAULT_UNIT}main redis-server 9", "runs another server than the master", NO_VALUES),
+        ("service redis-server", "systemctl does not work", NO_VALUES),
+    ],
+    ids=["no such unit", "stopped", "another server", "no server", "shared unit", "in a container", "no systemd"],
+)
+def test_plan_warns_if_the_default_commands_miss_the_master(stdout: str, cause: str, remedy: str) -> None:
+    found = looked(stdout)
+    (warning,) = warnings_of(found)
+    assert warning.endswith(f"{cause}. {remedy}")
+    assert found["refusal"] == ""
+
+
+@pytest.mark.parametrize(
+    ("stdout", "more"),
+    [
+        (f"within 70 redis-server\n{DEFAULT_UNIT}main redis-server 70", {}),
+        (f"{OWN_STORE}service redis-server\nunit redis-server store", {}),
+        (DEFAULT_UNIT, {}),
+        (f"{DEFAULT_UNIT}main redis-server 70", {}),
+        (f"{DEFAULT_UNIT}main redis-server 70", {"pid": None}),
+        (OWN_STORE, {"stop_command": "docker pause redis", "start_command": "docker unpause redis"}),
+        (
+            f"{OWN_STORE}service all.target",
+            {"stop_command": "systemctl stop all.target", "start_command": "systemctl start all.target"},
+        ),
+    ],
+    ids=["Debian", "alias", "unit of a container", "no cgroup", "no PID", "other commands", "target"],
+)
+def test_plan_is_quiet_if_the_commands_may_reach_the_master(stdout: str, more: dict[str, Any]) -> None:
+    assert warnings_of(looked(stdout, **more)) == []
+
+
+def test_plan_corrects_only_the_command_that_misses_the_master() -> None:
+    (warning,) = warnings_of(looked(OWN_STORE, stop_command=f"{FREEZE} store"))
+    assert warning.endswith(f"so set: {SET_START}")
+
+
+def test_plan_does_not_judge_the_units_if_the_host_could_not_be_asked() -> None:
+    (warning,) = warnings_of(looked("", trial={"module_stderr": "sudo: a password is required"}))
+    assert warning.endswith("fails on redis-1 (sudo: a password is required). Check become and Python there.")
+
+
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_only_a_dry_run_refuses_an_unreachable_host_or_asks_it_without_a_unit(check_mode: bool) -> None:
+    lost = looked("", trial={"unreachable": True, "msg": "no route"}, check_mode=check_mode)
+    assert (bool(lost["refusal"]), warnings_of(lost)) == (check_mode, [])
+    assert lost["questions"] == ["servers", "70", "service", "redis-server"]
+    assert bool(flow(seen(check_mode=check_mode))["questions"]) is check_mode
+
+
+@pytest.mark.parametrize(
+    ("stop", "error", "still_stopped"),
+    [
+        ({"failed": True}, "master_not_stopped", ""),
+        ({"rc": 0}, "master_not_stopped", "Whatever the stop command has reached"),
+        ({"failed": True}, "watch_timeout", f"The master {OLD}"),
+    ],
+)
+def test_master_that_kept_answering_is_not_called_stopped(stop: dict[str, Any], error: str, still_stopped: str) -> None:
+    steps = {"stop": stop, "start": {"failed": True}, "watch": {"failed": True, "error": error, "msg": "it failed."}}
+    message = looked(OWN_STORE, failed=True, **steps)["result"]["msg"]
+    assert (f"{still_stopped} may still be stopped" in message) is bool(still_stopped)
+    assert message.endswith(SET_BOTH)
+    started = looked(OWN_STORE, failed=True, **steps | {"start": {"rc": 0}})["result"]["msg"]
+    assert started.endswith(SET_BOTH) is (error == "master_not_stopped")
+
+
 def test_failed_drill_shows_what_the_start_command_has_printed() -> None:
     start = {"failed": True, "stderr": "Unit reddis.service not found."}
     result = conclude(parse(DrillRun, seen(failed=True, cause={"msg": "rc 5."}, stop={"rc": 0}, start=start)))

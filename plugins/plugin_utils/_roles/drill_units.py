@@ -1,0 +1,51 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether a drill's systemctl commands reach the master's process, judging by what redis_ha_look.sh has printed.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+
+from .rolling.look import facts
+
+
+def unit_of(command: str) -> str:
+    """Return the unit on which a plain systemctl command acts; empty for any other command."""
+    found = re.fullmatch(r"systemctl (?:stop|kill|start|restart)(?: --signal=\w+)? (\w[\w@.:-]*)", command)
+    return found[1] if found else ""
+
+
+def wrong_units(commands: Mapping[str, str], pid: int, host: str, stdout: str) -> str:
+    """Return which of the commands, given by their variables, miss the master, and what to set; empty if none does."""
+    causes = {name: why for name, command in commands.items() if (why := _why_it_misses(command, pid, stdout))}
+    if not causes:
+        return ""
+    finding = f"On {host}, {' and '.join(dict.fromkeys(causes.values()))}."
+    own = _fact(stdout, f"own {pid}")
+    if not own:
+        return f"{finding} Set {' and '.join(causes)} to act on the master alone, which reports the PID {pid or '?'}."
+    values = (f"-e \"{name}='{commands[name].rpartition(' ')[0]} {own}'\"" for name in causes)
+    return f"{finding} The master runs in the unit {own}, so set: {' '.join(values)}"
+
+
+def _why_it_misses(command: str, pid: int, stdout: str) -> str:
+    unit, within = unit_of(command), _fact(stdout, f"within {pid}")
+    if not unit or (within and within == _fact(stdout, f"unit {unit}")):
+        return ""
+    if not facts(stdout, "systemd"):
+        return "systemctl does not work"
+    if unit not in facts(stdout, "service") or unit in facts(stdout, "stopped"):
+        return f"the unit {unit} is not running"
+    if pid and _fact(stdout, f"main {unit}") not in ("", str(pid)):
+        return f"the unit {unit} runs another server than the master"
+    # A stop or start may spread to other units, as that of a target does. A signal never does.
+    return f"the unit {unit} does not run the master" if within and command.startswith("systemctl kill") else ""
+
+
+def _fact(stdout: str, subject: str) -> str:
+    return next(iter(facts(stdout, subject)), "")
