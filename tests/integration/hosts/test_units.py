@@ -10,6 +10,7 @@ import re
 
 import pytest
 
+from lab.checkout import CHECKOUT
 from lab.hosts.commands import wait_until
 from lab.hosts.layouts import INSTANCES, OWN_UNITS, SUPERVISOR
 from lab.hosts.site import Site
@@ -54,6 +55,18 @@ def test_upgrade_restarts_a_sentinel_that_the_package_would_have_restarted(works
         before = site.processes()
         run = roll(site, "upgrade", rolling_services="redis", **ONLY_B)
         assert run.succeeded, run.stdout
+        assert starts_since(site, before) == {("redis-b", 6379): 1, ("redis-b", 26379): 1}
+
+
+def test_upgrade_tasks_of_the_example_restart_each_server_once(workspace):
+    given = {"redis_os_family": "Debian", "redis_flavor": "redis", "has_node": True, "has_sentinel": True}
+    given |= {"service_names": {"node": "redis-server", "sentinel": "redis-sentinel"}}
+    given |= {"redis_address": "{{ ansible_host }}", "ports": {"node": 6379}}
+    with Site(workspace, node_config=["appendonly yes"]) as site:
+        site.b.run("apt-get update")
+        before = site.processes()
+        run = roll(site, str(CHECKOUT / "examples/tasks/upgrade.yml"), **given, **ONLY_B)
+        assert (run.succeeded, "Restarted, on another build" in run.stdout) == (True, True), run.stdout
         assert starts_since(site, before) == {("redis-b", 6379): 1, ("redis-b", 26379): 1}
 
 
