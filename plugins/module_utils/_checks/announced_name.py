@@ -12,6 +12,7 @@ from .._model.finding import WARNING, Check, finding, not_known, ok
 from .._model.identity import is_name
 from .._model.snapshot import Snapshot
 from .._state.access import is_outside_network
+from .._state.next_commands import instead_of_announcing
 from .._state.saving import how_to_save
 from .difference import shown
 from .spec import CheckSpec
@@ -60,7 +61,8 @@ def check_announced_name(snapshot: Snapshot) -> list[Check]:
             WARNING,
             f"Sentinel knows the master as {address}, but {cause} a switchover Sentinel would list it"
             " twice, which blocks the failback and can stall a later automatic failover",
-            f"Before the switchover, on {address}: CONFIG SET {SETTING} {shown(address.host)},"
+            instead_of_announcing(snapshot, address)
+            or f"Before the switchover, on {address}: CONFIG SET {SETTING} {shown(address.host)},"
             f" and {how_to_save(master)}. If the master has already moved, run redis_ha.sentinel.status, which"
             " prints the repair.",
         ).about(address)

@@ -345,10 +345,11 @@ def _if_sentinels_are_wrong(snapshot: Snapshot, state: DeploymentState) -> str:
         if not all(map(has_never_reached_master, wrong)):
             # Why some Sentinels differ from the others is the finding of ``sentinels_agree``.
             return ""
+        master = snapshot.for_other_hosts(entry.address)
         return (
             f"{with_verb([it.address for it in wrong], 'is', 'are', 'Sentinel')} misconfigured: the monitored address"
             f" has never answered. Stop {'each' if wrong[1:] else 'it'}, correct the line in its file to `sentinel"
-            f" monitor {entry.name} {entry.address.host} {entry.address.port} {entry.quorum}`, and start it."
+            f" monitor {entry.name} {master.host} {master.port} {entry.quorum}`, and start it."
         )
     named = node_state(snapshot, state.reported[0])
     dead = (

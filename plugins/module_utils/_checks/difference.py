@@ -58,12 +58,17 @@ class Difference(NamedTuple):
 
 
 class Pair(NamedTuple):
-    """A master and one of its replicas, each with its profile (settings, users, modules and usage)."""
+    """A master and one of its replicas, each with its profile (settings, users, modules and usage).
+
+    Attributes:
+        loopback_remedy: What to do if the master must not announce its address, because other hosts cannot use it.
+    """
 
     master: NodeView
     replica: NodeView
     of_master: Profile
     of_replica: Profile
+    loopback_remedy: str = ""
 
     @property
     def same_series(self) -> bool:

@@ -14,7 +14,7 @@ from .._model.address import Address
 from .._model.command_line import Remedy
 from .._model.finding import Check, ok, refusal
 from .._model.identity import OtherName, duplicate_addresses, foreign_nodes, is_name, may_follow_our_node, other_names
-from .._model.snapshot import NodeView, Snapshot
+from .._model.snapshot import NodeView, Snapshot, is_loopback
 from .._model.wording import joined, with_verb
 from .._state.next_commands import forget_command
 from .._state.node_remedies import hold_before_demotion, node_remedy
@@ -206,22 +206,22 @@ def check_duplicate_addresses(snapshot: Snapshot) -> list[Check]:
 def _address_to_keep(snapshot: Snapshot, addresses: Sequence[Address]) -> Address:
     """Return the address to keep for a server that Sentinel lists under several ``addresses``.
 
-    In order of preference: the address that Sentinel reports as the master, the server's ``replica-announce-ip``, a
-    host name, and an address that is not in the master's ``INFO replication``. Sentinel knew that one first: it is
-    where an old master was monitored, and so what its failback names.
+    A loopback address comes last. Otherwise, in order of preference: the address that Sentinel reports as the master,
+    the server's ``replica-announce-ip``, a host name, and an address that is not in the master's ``INFO replication``.
+    Sentinel knew that one first: it is where an old master was monitored, and so what its failback names.
     """
     node, master = snapshot.node(addresses[0]), snapshot.node(snapshot.master_address)
     configured = node.setting("replica-announce-ip") if node else ""
     in_use = {line.address for line in master.replication.attached} if master and master.replication else set()
     return max(
-        sorted(addresses),
+        sorted([it for it in addresses if not is_loopback(it.host)] or addresses),
         key=lambda it: (it == snapshot.master_address, it.host == configured, is_name(it), it not in in_use),
     )
 
 
 def announce_remedy(snapshot: Snapshot, address: Address) -> str:
     """Explain how to make a node announce this address. A replica announces itself only when it connects."""
-    commands = f"CONFIG SET replica-announce-ip {shown(address.host)}"
+    commands = f"CONFIG SET replica-announce-ip {shown(snapshot.for_other_hosts(address).host)}"
     if any(row.address.port != address.port for _view, row in snapshot.rows(address)):
         commands += f", CONFIG SET replica-announce-port {address.port}"
     remedy = f"On {address}: {commands}, and {how_to_save(snapshot.node(address) or NodeView(address))}."

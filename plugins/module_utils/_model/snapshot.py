@@ -294,6 +294,22 @@ class Snapshot:
         identity = self.identity(address)
         return {address, identity, *self._aliases.get(identity, ())}
 
+    def for_other_hosts(self, address: Address) -> Address:
+        """Return the address of a server that a remedy may put into a configuration.
+
+        Each host takes a loopback address for itself, so a master could be told to replicate from itself. Unless the
+        whole deployment is on loopback, return another address of the server, or a placeholder if none is known.
+        """
+        if not is_loopback(address.host):
+            return address
+        views = self.monitoring_sentinels
+        listed = [view.current for view in views if view.current]
+        listed += [row.address for view in views for row in view.replicas]
+        listed += [row.address for view in views for row in view.peers]
+        others = [it for it in listed if not is_loopback(it.host)]
+        unknown = Address("NON_LOOPBACK_ADDRESS", address.port) if others else address
+        return next((it for it in others if self.same(it, address)), unknown)
+
     @cached_property
     def _aliases(self) -> dict[Address, list[Address]]:
         found: dict[Address, list[Address]] = {}

@@ -209,7 +209,8 @@ class Advice:
         silent = [state.address for state in states if state.condition != Condition.NO_ACCESS]
         if not (silent and self.evidence.nodes):
             return ""
-        return f"{self._how_to_start_master() or how_to_start_safely(silent, self.evidence.nodes)}, and rerun."
+        start = self._how_to_start_master() or how_to_start_safely(self.evidence.snapshot, silent, self.evidence.nodes)
+        return f"{start}, and rerun."
 
     def _how_to_start_master(self) -> str:
         if self.outage is None or self.outage.step != Step.START_MASTER:

@@ -116,7 +116,7 @@ def steps_without_hellos(snapshot: Snapshot, ignoring: Collection[Address], mast
 
     ``SENTINEL FAILOVER`` is no way out: it may promote a replica of ``master``, which goes on taking writes.
     """
-    views = snapshot.monitoring_sentinels
+    views, master = snapshot.monitoring_sentinels, snapshot.for_other_hosts(master)
     entries = {view.address: view.master for view in views if view.master and view.address in ignoring}
     edit = (
         f"put {master.host} {master.port} into the `sentinel monitor` line of {snapshot.master_name},"

@@ -348,7 +348,7 @@ class _RecoverRun:
         self._result.update(
             outcome=str(outcome),
             new_master=master.address.as_result(),
-            silent=silent_rows(self._triage.members, master),
+            silent=silent_rows(self._triage.evidence.snapshot, self._triage.members, master),
             discarded=_address_strings(overwritten),
             kept=_address_strings(kept),
         )
@@ -374,7 +374,7 @@ class _RecoverRun:
             )
             self._job.note(warning(f"{doubt}. {advice.safe_start_advice()}"))
         if starved := advice.too_few_replicas(master, kept):
-            self._result["silent"] = silent_rows(members, master)
+            self._result["silent"] = silent_rows(advice.evidence.snapshot, members, master)
             remedy = Remedy(doubt and advice.safe_start_advice(), starved.remedy)
             raise FailoverError(starved.code, f"{starved.message}. {doubt}".strip(), remedy)
         self._record_outcome(Outcome.UNCHANGED, master, (), kept)

@@ -13,7 +13,7 @@ from typing import Any
 
 from .._model.hold import hold_config_lines, is_held
 from .._model.outcome import Outcome
-from .._model.snapshot import NodeView
+from .._model.snapshot import NodeView, Snapshot
 from .._state.node_history import has_data, replication_of, write_count
 from .._state.node_state import is_loading, key_count
 from .advice import Advice
@@ -107,13 +107,14 @@ def node_line(row: Mapping[str, Any]) -> str:
     return f"{row['address']}  {row['role']:<7}  {facts}{', held' if row['held'] else ''}: {row['detail']}"
 
 
-def silent_rows(members: Members, master: NodeView) -> list[dict[str, str]]:
+def silent_rows(snapshot: Snapshot, members: Members, master: NodeView) -> list[dict[str, str]]:
     """Build the result key ``silent``: how to keep each unreachable node from restarting as a second master.
 
     Every unreachable node is listed, because we cannot see which role its configuration file gives it.
     """
+    address = snapshot.for_other_hosts(master.address)
     advice = (
-        f"Before it starts, put `replicaof {master.address.host} {master.address.port}` into its configuration file,"
+        f"Before it starts, put `replicaof {address.host} {address.port}` into its configuration file,"
         " or it may return as a second master."
         " To keep writes that only it has, block its resync with a deliberately invalid login:"
         f" also append {hold_config_lines(master)}."

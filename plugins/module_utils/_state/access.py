@@ -193,6 +193,7 @@ def _how_to_start(snapshot: Snapshot, node: NodeView) -> str:
         return _MAY_BE_NEWER
     if address is None or any(snapshot.same(row.master, address) for _view, row in snapshot.rows(node.address)):
         return f"Start it. {_OR_FORGET_IT}"
+    address = snapshot.for_other_hosts(address)
     return (
         "To keep writes that only it has, see docs/runbooks/master-down.md first. "
         f"Add `replicaof {address.host} {address.port}` to its configuration, and only then start it: otherwise it may "

@@ -57,5 +57,24 @@ def forget_command(snapshot: Snapshot) -> str:
     return _command(snapshot, "forget", [view.address for view in snapshot.monitoring_sentinels])
 
 
+def how_to_repoint(master_name: str, master: Address) -> str:
+    """Return the steps that give a Sentinel another master address. Unlike ``SENTINEL REMOVE``, they keep its settings."""
+    return (
+        f"stop it, put {master.host} {master.port} into the `sentinel monitor` line of {master_name} in its file, delete"
+        " that master's `sentinel known-replica` lines, and start it"
+    )
+
+
+def instead_of_announcing(snapshot: Snapshot, master: Address) -> str:
+    """Return the remedy if Sentinel monitors a loopback address that the master must not announce, or else nothing."""
+    wanted = snapshot.for_other_hosts(master)
+    if wanted == master:
+        return ""
+    return (
+        f"Other hosts cannot use {master}. For each Sentinel that monitors it, one at a time:"
+        f" {how_to_repoint(snapshot.master_name, wanted)}."
+    )
+
+
 def _command(snapshot: Snapshot, module: str, sentinels: Sequence[Address], **options: object) -> str:
     return command(module, sentinels, snapshot.master_name, **options, **snapshot.connection)

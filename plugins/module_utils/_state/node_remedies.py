@@ -84,7 +84,7 @@ def node_remedy(snapshot: Snapshot, state: NodeState) -> str:
 
 
 def _remedy_by_condition(snapshot: Snapshot, node: NodeView, condition: Condition) -> str:
-    master = snapshot.master_address
+    master = snapshot.master_address and snapshot.for_other_hosts(snapshot.master_address)
     remedy = _REMEDIES.get(condition, "").format(
         master=f"{master.host} {master.port}" if master else "HOST PORT", save=how_to_save(node)
     )

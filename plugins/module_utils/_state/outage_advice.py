@@ -107,7 +107,7 @@ def how_to_start_master(snapshot: Snapshot, outage: Outage) -> str:
     """
     nodes = own_nodes(snapshot)
     answering = [node for node in nodes if node.reachable]
-    start = how_to_start_safely([node.address for node in nodes if not node.reachable], answering)
+    start = how_to_start_safely(snapshot, [node.address for node in nodes if not node.reachable], answering)
     if _can_start_as_it_is(snapshot, outage):
         start = _start_as_it_is(outage)
     elif _may_have_aof(snapshot, outage) and not any(node.is_master for node in answering):
@@ -152,7 +152,7 @@ def _may_be_replaced(snapshot: Snapshot, outage: Outage) -> bool:
     return has_master or not has_majority or (outage.can_elect and may_be_promoted)
 
 
-def how_to_start_safely(stopped: Sequence[Address], answering: Sequence[NodeView]) -> str:
+def how_to_start_safely(snapshot: Snapshot, stopped: Sequence[Address], answering: Sequence[NodeView]) -> str:
     """Say how to start nodes so that no full resync overwrites their data or that of the ``answering`` nodes.
 
     A hold protects the node itself. ``replicaof`` keeps it from starting as a master, whose snapshot the replicas would
@@ -161,5 +161,6 @@ def how_to_start_safely(stopped: Sequence[Address], answering: Sequence[NodeView
     if not answering:
         return f"Start {joined(stopped)} safely, as docs/runbooks/master-down.md shows"
     first = min(answering, key=lambda node: not node.is_master)
-    follow = f"`replicaof {first.address.host} {first.address.port}`"
+    address = snapshot.for_other_hosts(first.address)
+    follow = f"`replicaof {address.host} {address.port}`"
     return f"Start {joined(stopped)} with {follow}, {hold_config_lines(first)} in the configuration"

@@ -99,3 +99,34 @@ def test_dry_run_warns_that_failback_would_be_refused_until_remedy_is_applied() 
         (note,) = (it for it in planned["notes"] if it.startswith("warning"))
         follow_remedy(note, deployment.master())
         assert "Warning" not in run_module("failover", **asked)["msg"]
+
+
+def test_remedy_for_replica_listed_twice_drops_its_loopback_address(tmp_path: Path) -> None:
+    # Only a name can stand for an address of another host here.
+    name, hosts = "redis-1.invalid", tmp_path / "hosts"
+    hosts.write_text(f"127.0.0.2 {name}\n")
+    with Deployment(
+        with_hosts_file(find_server("redis-7.0"), hosts),
+        replicas=1,
+        node_config=lambda it: ["bind 127.0.0.1 127.0.0.2", f"replica-announce-ip {name}"] if it.index else [],
+        sentinel_config=["sentinel resolve-hostnames yes", "sentinel announce-hostnames yes"],
+    ) as deployment:
+        deployment.ask_every_second()
+        master, replica = deployment.nodes()
+        replica.command("CONFIG", "SET", "replica-announce-ip", "127.0.0.1")
+        replica.command("CLIENT", "KILL", "TYPE", "master")
+        deployment.wait_for(lambda: replicas_listed(deployment) == {2}, 40, "both entries")
+        options: dict[str, Any] = {
+            "sentinels": deployment.sentinel_addresses,
+            "master_name": "mymaster",
+            "address_map": {name: "127.0.0.2"},
+        }
+        refused = run_module("failover", **options)
+        assert f"replica-announce-ip {name}," in refused["remedy"]
+
+        follow_remedy(refused["remedy"], replica)
+        replica.command("CLIENT", "KILL", "TYPE", "master")
+        deployment.wait_for(lambda: [row[0] for row in master.command("ROLE")[2]] == [name], 30, "the name")
+        assert not run_module("forget", **options).get("failed")
+        deployment.wait_ready()
+        assert run_module("failover", **options)["outcome"] == "switched"

@@ -17,6 +17,7 @@ from ..._model.finding import CRITICAL, WARNING, Check, not_known, ok
 from ..._model.hold import is_held
 from ..._model.snapshot import Snapshot
 from ..._state.eligibility import assess_replicas
+from ..._state.next_commands import instead_of_announcing
 from ..clocks import compare_clocks, early_expiry
 from ..context import CheckContext, once_per_context
 from ..difference import Difference, Pair, Weight, as_check, described
@@ -151,7 +152,7 @@ def compare(snapshot: Snapshot, address: Address) -> Comparison:
         return Comparison(address)
     if not master.is_master or replica.is_master or snapshot.master_is_down:
         return Comparison(address)
-    pair = Pair(master, replica, master.profile, replica.profile)
+    pair = Pair(master, replica, master.profile, replica.profile, instead_of_announcing(snapshot, master.address))
     comparisons = (*(aspect.compare for aspect in ASPECTS.values()), compare_clocks)
     found = sorted((row for find in comparisons for row in find(pair)), key=lambda row: -row.weight)
     # If two comparisons report the same setting, keep the more severe difference.
