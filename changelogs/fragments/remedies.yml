@@ -4,18 +4,11 @@
 ---
 bugfixes:
   - >-
-    A switchover or recovery with read-only configuration files now succeeds with the usual warning if the nodes log
-    to a pipe, as with ``logfile /dev/stdout``. They answer "Illegal seek" then, which made the run ``incomplete``.
+    Remedies no longer tell you to announce, follow or monitor a loopback address if the deployment also has other
+    addresses. Following the remedy of the check ``one_address`` could make the master a replica of itself.
   - >-
-    drill - if Sentinel and the inventory have different names for the master's host, the refusal now also says to set
-    ``drill_host``. Before, two refusals pointed at each other.
+    If one Sentinel does not know or reach servers that go by host names, the remedy now begins with name resolution
+    and ``resolve-hostnames``.
   - >-
-    If Sentinel does not list a replica that announces a host name, the remedy now names ``resolve-hostnames``. It used
-    to advise ``replica-announced yes``, which does not help there.
-  - >-
-    If the controller cannot resolve the master's name, a dry run on Valkey 9 no longer says that this "does not
-    prevent a switchover". It names ``address_map``, and ``replica-announce-ip`` if the master seems to lack it.
-  - >-
-    A Sentinel that monitors a wrong address, such as 127.0.0.1, is now reported as misconfigured, with the line to
-    correct. If it was the only one in ``sentinels``, the run used to say "No node takes writes", and to advise
-    ``recover``.
+    The remedies of the check ``sentinels_agree`` now change the master's address in the Sentinel's file. They used to
+    advise ``SENTINEL REMOVE``, which drops ``auth-pass`` and the timeouts.

@@ -36,7 +36,7 @@ DANGEROUS = {
     # A leader then names the node that it watches again. That is right only if this node is the master again.
     r"SENTINEL RESET": r"never during a failover|no failover is going on|Only if it then reports {}, which the leader still watches",
     # Applications that ask for that name find no master any more.
-    r"SENTINEL REMOVE": r"applications|which of these nodes is the master|at the address that the others report",
+    r"SENTINEL REMOVE": r"applications|which of these nodes is the master",
     r"FAILOVER ABORT": r"Wait for it to end|wait",
     # The replicas copy what a dead master had saved, if it comes back as a master.
     r"\b[Mm]aster\b.*\b[Ss]tart (it|the master)\b": r"[Dd]o not start it yet|start it as a replica",

@@ -13,6 +13,7 @@ from .._model.snapshot import SentinelView, Snapshot
 from .._model.wording import joined_by_fault
 from .._state.access import FORGET_REPLACED
 from .._state.node_state import CALLED_DOWN
+from .name_resolution import missed_peers, resolve_first
 from .spec import CheckSpec, Required
 
 FIRST_TO_CONNECT_FROM_ANY_ADDRESS = (7, 0, 0)
@@ -94,9 +95,10 @@ def _why_no_quorum(snapshot: Snapshot, view: SentinelView) -> str:
             " quorum and a majority."
         )
     is_old = any(other.version < FIRST_TO_CONNECT_FROM_ANY_ADDRESS for other in snapshot.monitoring_sentinels)
-    return (
+    network = (
         "Every Sentinel answers this run, so check the network between them, and their passwords (sentinel-user,"
         " sentinel-pass)."
         + " Before Redis 7.0, a Sentinel connects from the first address of its bind, so 127.0.0.1 must not come first."
         * is_old
     )
+    return resolve_first([view], missed_peers(snapshot, view), network)

@@ -22,6 +22,7 @@ from .._state.node_remedies import node_remedy
 from .._state.node_state import node_state
 from .._state.saving import how_to_save
 from .context import CheckContext
+from .name_resolution import FIRST_WITH_RESOLVE_HOSTNAMES, resolve_first
 from .spec import CheckSpec
 
 _SHOW_IT = (
@@ -29,8 +30,10 @@ _SHOW_IT = (
     " Sentinel's list: send it CONFIG SET replica-announced yes, and {save}. Then wait until Sentinel lists it, at"
     " most ten seconds."
 )
-FIRST_WITH_RESOLVE_HOSTNAMES = (6, 2, 0)
-"""Older Sentinels lack the setting, and always resolve names."""
+_LET_IT_DISCOVER = (
+    "Wait ten seconds: Sentinel discovers replicas from the master's INFO. If that does not help, check that the replica"
+    " is attached to the master, and that each named Sentinel reaches the master."
+)
 
 
 def how_to_resolve(snapshot: Snapshot, replicas: Collection[Address]) -> str:
@@ -90,15 +93,14 @@ def check_known_replicas(context: CheckContext) -> list[Check]:
         shown = next(iter(rows.values())).address
         if snapshot.same(identity, snapshot.master_address):
             continue
-        missing = [view.address for view in snapshot.monitoring_sentinels if view.address not in rows]
+        missing = [view for view in snapshot.monitoring_sentinels if view.address not in rows]
         if missing and not context.failover_leaders:
             checks.append(
                 finding(
                     WARNING,
-                    f"{with_verb(missing, 'does', 'do', 'Sentinel')} not know replica {shown}, others do",
-                    "Wait ten seconds: Sentinel discovers replicas from the master's INFO. If that does not help,"
-                    " check that the replica is attached to the master, and that each named Sentinel reaches the"
-                    " master.",
+                    f"{with_verb([it.address for it in missing], 'does', 'do', 'Sentinel')} not know replica {shown},"
+                    " others do",
+                    resolve_first(missing, [shown], _LET_IT_DISCOVER),
                 )
             )
         state = node_state(snapshot, shown)

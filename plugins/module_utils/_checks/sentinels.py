@@ -16,7 +16,7 @@ from .._model.errors import ErrorKind
 from .._model.finding import OK, WARNING, Check, critical, finding, ok, refusal
 from .._model.identity import equal_ids, is_name
 from .._model.replies import PeerEntry
-from .._model.snapshot import SentinelView, Snapshot
+from .._model.snapshot import SentinelView, Snapshot, is_loopback
 from .._model.wording import counted, joined, joined_by_fault, with_verb
 from .._state.access import (
     ANNOUNCE_SENTINEL,
@@ -27,8 +27,10 @@ from .._state.access import (
     STALLED_SENTINEL,
     access_check,
 )
+from .._state.next_commands import how_to_repoint
 from .._state.node_state import CALLED_DOWN, DEAD_AFTER_MS, is_heard_since
 from .context import CheckContext
+from .name_resolution import missed_peers, resolve_first
 from .spec import CheckSpec, Required
 
 HELLO_MAX_AGE_MS = 10_000
@@ -37,6 +39,11 @@ HELLO_MAX_AGE_MS = 10_000
 MAX_NAMES_SHOWN = 10
 
 DOWN_FLAGS = frozenset({"s_down", "o_down", "disconnected"})
+
+_LET_THEM_MEET = (
+    "They find each other through the nodes in seconds. If they do not: fix the network between both Sentinels and the"
+    " nodes, and check that their auth-user may PUBLISH and SUBSCRIBE there."
+)
 
 
 @CheckSpec(
@@ -214,13 +221,12 @@ def check_sentinels_agree(snapshot: Snapshot) -> list[Check]:
     return [refusal("sentinels_disagree", f"the Sentinels disagree: {text}", _why_they_disagree(snapshot, opinions))]
 
 
-def unresolved(host: str) -> str:
+def unresolved(master_name: str, master: Address) -> str:
     """Return the explanation and remedy for a Sentinel that cannot resolve the new master's host name."""
     return (
-        f"its host probably cannot resolve {host}, or the host name of the Sentinel that announced the new master. The"
-        " Sentinel does not correct this by itself, even once the name resolves. Make the name resolve there, then"
-        " send this Sentinel SENTINEL REMOVE and SENTINEL MONITOR, with the master address that the other Sentinels"
-        " report"
+        f"its host probably cannot resolve {master.host}, or the host name of the Sentinel that announced the new"
+        " master. The Sentinel does not correct this by itself, even once the name resolves. Make the name resolve"
+        f" for this Sentinel, then {how_to_repoint(master_name, master)}"
     )
 
 
@@ -245,20 +251,22 @@ def _why_they_disagree(snapshot: Snapshot, opinions: set[tuple[Address | None, i
     entries = [view.master for view in snapshot.monitoring_sentinels if view.master]
     ids = {entry.run_id for entry in entries}
     if len(ids) == 1 and "" not in ids and len({address for address, _epoch in opinions}) > 1:
+        reported = [entry.address for entry in entries]
+        best = max(reported, key=lambda it: (not is_loopback(it.host), reported.count(it)))
         return (
-            "These are several addresses of one server (one run id). If an address is right only on the host of its"
-            " Sentinel (127.0.0.1, a private network), map it in address_map to the address that the other Sentinels"
-            " report. Better: let that Sentinel watch the server at the address that the others report (SENTINEL"
-            " REMOVE, then SENTINEL MONITOR there)."
+            "These are several addresses of one server (one run id). For each Sentinel that does not report"
+            f" {best}, one at a time: {how_to_repoint(snapshot.master_name, snapshot.for_other_hosts(best))}. If it"
+            f" cannot reach that address, map its own to {best} in address_map instead."
         )
     if len({epoch for _address, epoch in opinions}) == 1:
         if (master := _unresolved_master(snapshot)) is not None:
-            return f"{master} is the master. If a Sentinel reports another one, {unresolved(master.host)}."
+            return f"{master} is the master. If a Sentinel reports another one, {unresolved(snapshot.master_name, master)}."
         return (
             "Sentinels that disagree within one epoch never converge: perhaps they were set up with different"
             " masters, or two failovers began at once. Find out, with topology_info, which of these nodes is the"
-            " master. On each Sentinel that reports another node: SENTINEL REMOVE. Only then, on each of them:"
-            " SENTINEL MONITOR with the address of the master."
+            " master. Stop every Sentinel that reports another node. In the file of each, put the master's address into"
+            f" the `sentinel monitor` line of {snapshot.master_name}, and delete that master's `sentinel known-replica`"
+            " lines. Only then start them."
         )
     return (
         "Wait ten seconds and check again with topology_info: Sentinels normally learn of a failover within seconds. If"
@@ -357,9 +365,7 @@ def check_sentinels_meet(snapshot: Snapshot) -> list[Check]:
                         refusal(
                             "sentinels_apart",
                             f"Sentinel {view.address} does not know Sentinel {other.address}",
-                            "They find each other through the nodes in seconds. If they do not: fix the network"
-                            " between both Sentinels and the nodes, and check that their auth-user may PUBLISH and"
-                            " SUBSCRIBE there.",
+                            resolve_first([view], missed_peers(snapshot, view), _LET_THEM_MEET),
                         )
                     )
             elif entry.flags & CALLED_DOWN:
@@ -368,7 +374,7 @@ def check_sentinels_meet(snapshot: Snapshot) -> list[Check]:
                         "sentinels_apart",
                         f"Sentinel {view.address} does not reach Sentinel {other.address} "
                         f"({joined(sorted(entry.flags & DOWN_FLAGS))}), although this run can reach both",
-                        _how_to_reach_peer(snapshot, entry, other),
+                        resolve_first([view], [entry.address], _how_to_reach_peer(snapshot, entry, other)),
                     )
                 )
             elif entry.last_hello_ms > HELLO_MAX_AGE_MS:

@@ -17,6 +17,7 @@ from lab import Deployment, Process
 from lab.clients.recorder import Recorder
 from lab.machine_load import slowdown_factor
 from lab.runners.modules import RunningModule, run_module
+from lab.runners.remedies import repoint_sentinel
 from lab.servers.binaries import find_server, specs_to_test
 from lab.servers.host_names import with_hosts_file
 
@@ -237,8 +238,7 @@ def test_switchover_is_incomplete_when_one_sentinel_cannot_resolve_new_master(se
         assert f"its host probably cannot resolve {new}" in refused["remedy"]
         # The advice of the remedy helps.
         hosts_of_one.write_text(hosts.read_text())
-        unresolving.command("SENTINEL", "REMOVE", "mymaster")
-        unresolving.command("SENTINEL", "MONITOR", "mymaster", new, result["new_master"]["port"], 2)
+        repoint_sentinel(refused["remedy"], unresolving)
         deployment.wait_ready()
 
 

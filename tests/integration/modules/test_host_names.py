@@ -340,3 +340,25 @@ def test_status_warns_once_about_unannounced_master_hostname(tmp_path: Path) -> 
     with monitored_by_name(tmp_path, "redis-7.0") as deployment, Workspace() as workspace:
         shown = workspace.run("redis_ha.sentinel.status", {"sentinels": deployment.sentinel_addresses, **MAP}).stdout
     assert " ".join(shown.split()).count("Sentinel knows the master as") == 1, shown
+
+
+def test_sentinel_that_does_not_resolve_its_peers_is_told_so_and_the_remedy_works(tmp_path: Path) -> None:
+    def config(place: ServerPlacement) -> list[str]:
+        lines = ("resolve-hostnames yes", "announce-hostnames yes", f"announce-ip {NAMES[place.index]}")
+        return [f"sentinel {line}" for line in lines if place.index < 2]
+
+    with by_name(tmp_path, sentinel_config=config) as deployment:
+        options = {"address_map": dict(zip(NAMES, HOSTS, strict=True)), "check_mode": True}
+        # The lab has introduced the Sentinels to each other by their addresses.
+        for sentinel in deployment.sentinels:
+            sentinel.command("SENTINEL", "RESET", "mymaster")
+        *others, lacking = deployment.sentinels
+        deployment.wait_for(
+            lambda: all(len(it.command("SENTINEL", "SENTINELS", "mymaster")) == 2 for it in others), 30, "the hellos"
+        )
+
+        remedy = run(deployment, "failover", **options)["remedy"]
+        assert remedy.startswith(f"Sentinel {lacking.address} may be unable to resolve {NAMES[1]}, {NAMES[0]}.")
+        lacking.command(*re.findall(r"SENTINEL CONFIG SET \S+ \w+", remedy)[0].split())
+        deployment.wait_ready()
+        succeed(deployment, "failover", **options)

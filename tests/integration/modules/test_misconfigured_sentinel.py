@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""One Sentinel monitors 127.0.0.1, where no node listens. The others are right, and the master takes writes."""
+"""One Sentinel monitors 127.0.0.1. The others are right, and the master takes writes."""
 
 from __future__ import annotations
 
@@ -12,7 +12,9 @@ import pytest
 
 from lab import Deployment, Process
 from lab.runners.modules import run_module
+from lab.runners.remedies import repoint_sentinel, unexpected_checks
 from lab.servers.binaries import MAIN_SPECS
+from lab.servers.ports import PortReservation
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 
@@ -54,3 +56,33 @@ def test_sentinel_that_monitors_loopback_is_called_misconfigured_and_its_remedy_
         deployment.wait_ready()
         moved = run_module("failover", sentinels=[wrong.address], master_name="mymaster")
         assert (moved["outcome"], moved["lossless"]) == ("switched", True), moved["msg"]
+
+
+@pytest.mark.parametrize("spec", MAIN_SPECS)
+def test_remedy_for_second_address_of_the_master_keeps_login_and_timeouts(spec: str) -> None:
+    with Deployment(
+        spec,
+        host=HOSTS,
+        node_config=lambda it: [f"bind {it.host} 127.0.0.1", "requirepass secret", "masterauth secret"],
+        sentinel_master_config=["sentinel auth-pass {name} secret"],
+        node_auth=(None, "secret"),
+    ) as deployment:
+        master, wrong = deployment.master(), deployment.sentinels[0]
+        restart_with(wrong, f"sentinel monitor mymaster 127.0.0.1 {master.port} 2")
+        deployment.wait_for(
+            lambda: master.command("INFO", "server")["run_id"] in str(wrong.command("SENTINEL", "MASTER", "mymaster")),
+            30,
+            "the master's run id",
+        )
+        # Where the master does not answer this host on loopback, nothing shows that both addresses are one server.
+        options: dict[str, Any] = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
+        options |= {"redis_password": "secret", "check_mode": True}
+        with PortReservation(HOSTS) as ports:
+            closed = {f"127.0.0.1:{master.port}": f"127.0.0.1:{ports.take()}"}
+            refused = run_module("failover", address_map=closed, **options)
+        assert refused["error"] == "sentinels_disagree"
+
+        repoint_sentinel(refused["remedy"], wrong)
+        deployment.wait_ready()
+        assert not run_module("failover", **options).get("failed")
+        assert unexpected_checks(run_module("health_check", **options)["checks"]) == []

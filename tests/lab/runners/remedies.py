@@ -27,6 +27,15 @@ def follow_remedy(remedy: str, *servers: Process) -> None:
             server.command(*command.split())
 
 
+def repoint_sentinel(remedy: str, sentinel: Process) -> None:
+    """Stop a Sentinel, edit the master's address in its file as a text says, and start it."""
+    ((address, name),) = re.findall(r"put (\S+ \d+) into the `sentinel monitor` line of (\S+)", remedy)
+    sentinel.stop()
+    text = re.sub(rf"(?m)^sentinel known-replica {name} .*\n", "", sentinel.config_path.read_text())
+    sentinel.config_path.write_text(re.sub(rf"(?m)^(sentinel monitor {name}) \S+ \d+", rf"\1 {address}", text))
+    sentinel.start()
+
+
 def unexpected_checks(checks: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:
     """The checks of `health_check` that are not ok. The lab's nodes save nothing on purpose, so that warning does not count."""
     return [it for it in checks if it["status"] != "ok" and it["name"] != "persistence"]

@@ -207,7 +207,7 @@ def _why_it_stays(run: Run, entry: MasterEntry, master: Address, epoch: int) -> 
     """
     if not stays(run, entry, epoch) or not is_name(master):
         return ""
-    return f", though it has heard of epoch {epoch}, in which the master changed: {unresolved(master.host)}"
+    return f", though it has heard of epoch {epoch}, in which the master changed: {unresolved(entry.name, master)}"
 
 
 def is_out_of_reach(run: Run, address: Address) -> bool:

@@ -114,9 +114,9 @@ CASES = [
             "10.0.0.3:26379 reports 10.0.0.2:6379 with epoch 1",
         ),
         "Sentinels that disagree within one epoch never converge: perhaps they were set up with different masters,"
-        " or two failovers began at once. Find out, with topology_info, which of these nodes is the master. On each"
-        " Sentinel that reports another node: SENTINEL REMOVE. Only then, on each of them: SENTINEL MONITOR with the"
-        " address of the master.",
+        " or two failovers began at once. Find out, with topology_info, which of these nodes is the master. Stop every"
+        " Sentinel that reports another node. In the file of each, put the master's address into the `sentinel monitor`"
+        " line of mymaster, and delete that master's `sentinel known-replica` lines. Only then start them.",
     ),
     Case(
         "another address of one server",
@@ -127,10 +127,10 @@ CASES = [
             "the Sentinels disagree: 10.0.0.1:26379 reports 10.0.0.1:6379 with epoch 1; 10.0.0.2:26379 reports 10.0.0.1:6379 with epoch 1; "
             "10.0.0.3:26379 reports 10.0.0.9:6379 with epoch 1",
         ),
-        "These are several addresses of one server (one run id). If an address is right only on the host of its Sentinel (127.0.0.1, a private network), map "
-        "it in address_map to the address that the other Sentinels report. Better: let that Sentinel watch the"
-        " server at the address that the others report (SENTINEL REMOVE, then "
-        "SENTINEL MONITOR there).",
+        "These are several addresses of one server (one run id). For each Sentinel that does not report 10.0.0.1:6379,"
+        " one at a time: stop it, put 10.0.0.1 6379 into the `sentinel monitor` line of mymaster in its file, delete"
+        " that master's `sentinel known-replica` lines, and start it. If it cannot reach that address, map its own to"
+        " 10.0.0.1:6379 in address_map instead.",
     ),
     Case(
         "another epoch",
