@@ -223,8 +223,9 @@ def _match_hosts(
         return inputs, groups, wanted_hosts(inputs.wanted, named, inventory, groups), resolved
     except RefusalError as refusal:
         # No inventory helps a deployment on one machine.
-        is_hopeless = one_machine_obstacle(_by_address(inputs))
-        raise RefusalError("\n".join([*([] if is_hopeless else [str(refusal)]), *_once_matched(inputs)])) from None
+        unmatched = "" if one_machine_obstacle(_by_address(inputs)) else str(refusal)
+        unhealthy = _unhealthy(inputs.health, [*inputs.waivers, *CURED_BY_A_MOVE], {})
+        raise RefusalError("\n".join(filter(None, [unmatched, unhealthy, *_once_matched(inputs)]))) from None
 
 
 def _as_if_healthy(

@@ -295,7 +295,8 @@ def test_servers_that_the_controller_cannot_reach_are_not_called_missing_or_down
     view = master(6379, (1, 2), state="unreachable", foreign=True)
     view["sentinels"][1:] = [{**it, "error": "the name cannot be resolved"} for it in view["sentinels"][1:]]
     health = [{"item": "shop", "checks": [{"name": "sentinels_reachable", "status": "critical", "detail": "no"}]}]
-    _cause, replicas = obstacles({"shop": view}, health=health, **more)
+    *_addresses, cause, replicas = obstacles({"shop": view}, health=health, **more)
+    assert cause.startswith("The pre-check failed")
     assert "set rolling_min_replicas=0." in replicas
 
 
