@@ -83,6 +83,15 @@ def wait_until_overwritten(deployment: Deployment, master: Process) -> None:
     deployment.wait_for(overwritten, 60, "the old master to copy its replica")
 
 
+def wait_for_two_replicas(deployment: Deployment, master: Process) -> None:
+    def are_linked() -> bool:
+        attached = master.command("INFO", "replication")["connected_slaves"]
+        roles = [node.command("ROLE") for node in deployment.nodes() if node is not master]
+        return attached == len(roles) and all(role[3] == "connected" for role in roles)
+
+    deployment.wait_for(are_linked, 60, "the replicas' links")
+
+
 def test_a_failback_right_after_a_switchover_is_not_refused(deployment: Deployment) -> None:
     """The Sentinels have not reconnected to the old master yet."""
     old, new = deployment.master(), deployment.replicas()[0]
@@ -126,6 +135,8 @@ def test_rerun_does_not_report_lossless_after_old_master_did_full_resync(copying
     master.command("REPLICAOF", replicas[0].host, replicas[0].port)
     wait_until_overwritten(copying, master)
     let_go(replicas)
+    # The replicas now do a full resync from the old master. Meanwhile, a run would rightly roll back.
+    wait_for_two_replicas(copying, master)
     result = run_module("failover", **options(copying))
     assert (result["outcome"], result["lossless"]) == ("switched", False), str(result)
     assert any("done a full resync from" in note for note in result["notes"]), str(result)
