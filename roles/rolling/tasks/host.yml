@@ -5,6 +5,9 @@
 # What happens to one host, from top to bottom. With rolling_serial, a batch of hosts takes each step together.
 # The first failure on any of them sends them all to "rescue", and no further host is begun. If the last of them
 # becomes unreachable, Ansible runs no further task, and the summary is printed as it exits.
+#
+# The action rolling_steps talks to the servers. With "throttle", the first host of a batch does that, and the others get
+# its result. With run_once, they would miss "rescue".
 - name: Read the options for this host
   redis_ha.sentinel.guard:
     role: rolling
@@ -26,12 +29,10 @@
     - name: Check that the deployment can do without the host
       redis_ha.sentinel.rolling_steps:
         steps: [check]
-      # The first host of a batch does the work, and the others get its result. With run_once they would miss "rescue".
-      <<: &once_for_the_batch
-        throttle: 1
-        delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
-        become: false
-        register: __rolling_visit
+      throttle: 1
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+      become: false
+      register: __rolling_visit
 
     - name: Go on to rolling_before_tasks
       ansible.builtin.include_tasks: redis_ha_hook.yml
@@ -43,7 +44,10 @@
     - name: Find the configuration files to copy
       redis_ha.sentinel.rolling_steps:
         steps: [copy_to_drain]
-      <<: *once_for_the_batch
+      throttle: 1
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+      become: false
+      register: __rolling_visit
 
     - name: Copy redis.conf, or only make sure that it names the master
       ansible.builtin.import_tasks: redis_ha_edits.yml
@@ -54,7 +58,10 @@
     - name: "{{ 'Cordon the host, and move any master off it' if __rolling_options.cordon | default(false) else 'Move any master off the host' }}"
       redis_ha.sentinel.rolling_steps:
         steps: [drain, put_back_with_role]
-      <<: *once_for_the_batch
+      throttle: 1
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+      become: false
+      register: __rolling_visit
 
     - name: Restore redis.conf from its copy, with the node's new role
       ansible.builtin.import_tasks: redis_ha_edits.yml
@@ -64,7 +71,10 @@
     - name: Wait for any append-only file that is being rewritten
       redis_ha.sentinel.rolling_steps:
         steps: [wait_for_aof]
-      <<: *once_for_the_batch
+      throttle: 1
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+      become: false
+      register: __rolling_visit
 
     # The restart, the reboot, the upgrade, or your own tasks.
     - name: Go on to rolling_maintenance_tasks
@@ -75,7 +85,10 @@
     - name: Wait until every server is back, and run the post-check
       redis_ha.sentinel.rolling_steps:
         steps: [verify]
-      <<: *once_for_the_batch
+      throttle: 1
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+      become: false
+      register: __rolling_visit
 
     - name: Go on to rolling_after_tasks
       ansible.builtin.include_tasks: redis_ha_hook.yml
@@ -86,7 +99,10 @@
     - name: Note which servers were restarted, and check that the replicas can take over
       redis_ha.sentinel.rolling_steps:
         steps: [prove, check_takeover, copy_to_uncordon]
-      <<: *once_for_the_batch
+      throttle: 1
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+      become: false
+      register: __rolling_visit
 
     # If the node may not write its redis.conf, the run has written the node's role there for the restart.
     - name: Lift the run's cordon, and restore a read-only redis.conf
@@ -96,7 +112,10 @@
     - name: Record the host as done
       redis_ha.sentinel.rolling_steps:
         steps: [release]
-      <<: *once_for_the_batch
+      throttle: 1
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+      become: false
+      register: __rolling_visit
   rescue:
     - name: Save the error
       redis_ha.sentinel.keep:

@@ -6,11 +6,10 @@
 - name: Find the configuration files of the interrupted run
   redis_ha.sentinel.rolling_steps:
     steps: [copy_to_finish]
-  <<: &once_for_the_batch
-    throttle: 1
-    delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
-    become: false
-    register: __rolling_visit
+  throttle: 1
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+  become: false
+  register: __rolling_visit
 
 - name: Copy redis.conf
   ansible.builtin.import_tasks: redis_ha_edits.yml
@@ -20,7 +19,10 @@
 - name: Finish any switchover of the interrupted run
   redis_ha.sentinel.rolling_steps:
     steps: [finish, put_back]
-  <<: *once_for_the_batch
+  throttle: 1
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+  become: false
+  register: __rolling_visit
 
 - name: Restore redis.conf from its copy
   ansible.builtin.import_tasks: redis_ha_edits.yml

@@ -72,7 +72,8 @@ __rolling_batch:
   blocked_before: "{{ __rolling_plan.blocked_before }}"
 # Before ansible-core 2.19, an import in that file evaluates this again without the host's variables, hence the default.
 __rolling_maintenance_file: >-
-  {{ __rolling_hooks.files.maintenance_tasks if __rolling_options.maintenance_tasks | default('') in ['restart', 'reboot', 'upgrade'] else 'redis_ha_hook.yml' }}
+  {{ __rolling_hooks.files.maintenance_tasks if __rolling_options.maintenance_tasks | default('') in ['restart', 'reboot', 'upgrade']
+     else 'redis_ha_hook.yml' }}
 
 # The names of the task in redis_ha_edits.yml.
 __rolling_edit_names:

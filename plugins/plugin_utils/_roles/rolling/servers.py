@@ -73,7 +73,7 @@ def sentences(outcomes: Iterable[Outcome], done: Collection[str]) -> list[str]:
         alike.setdefault(_verdict(it), []).append(it)
     if len(alike) != 1:
         return [f"{verdict}: {', '.join(it.address for it in them)}." for verdict, them in alike.items()]
-    ((verdict, them),) = alike.items()
+    verdict, them = alike.popitem()
     return [f"{verdict}: {counted(len(them), 'server')} on {abridged(dict.fromkeys(it.host for it in them))}."]
 
 
