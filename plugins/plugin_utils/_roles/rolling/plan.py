@@ -233,13 +233,15 @@ def _as_if_healthy(
 ) -> list[MasterGroup]:
     """Return the masters as if every server answered and was in sync, so that only lasting obstacles are left.
 
-    A node that cannot be identified counts too.
+    A node that cannot be identified counts too. A master without replicas is left out, because a failed look may have
+    missed them.
     """
     views = {
         name: replace(view, nodes=tuple(replace(row, foreign=False) for row in view.nodes))
         for name, view in inputs.masters.items()
     }
-    return [group.restored([*hosts, ""]) for group in read_groups(views, hosts, named, inputs.shared) if group.master]
+    groups = read_groups(views, hosts, named, inputs.shared)
+    return [group.restored([*hosts, ""]) for group in groups if group.master and group.nodes[1:]]
 
 
 def _by_address(inputs: PlanInput) -> list[MasterGroup]:

@@ -315,3 +315,9 @@ def test_master_without_a_replica_is_told_to_get_one() -> None:
 def test_maintenance_of_every_host_names_a_sentinel_that_it_leaves_out(wanted: str, is_named: bool) -> None:
     notes = plan(asked({"shop": master(6379, (1, 2, 3), (1, 2, 13))}, wanted=wanted))["notes"]
     assert notes == ["Sentinels that match no inventory host are not maintained: 192.0.2.13:26379."] * is_named
+
+
+def test_failed_look_that_shows_no_replica_is_no_reason_to_ask_for_one() -> None:
+    health = [{"item": "shop", "checks": [{"name": "sentinels_reachable", "status": "critical", "detail": "no"}]}]
+    (only,) = obstacles({"shop": master(6379, (1,))}, health=health)
+    assert only.startswith("The pre-check failed")
