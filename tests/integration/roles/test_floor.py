@@ -71,6 +71,13 @@ def run(words: list[str | Path], programs: Path, folder: Path) -> str:
     return done.stdout
 
 
+def link_checkout(folder: Path) -> None:
+    """Put the checkout where ``run`` looks for the collection."""
+    namespace = folder / "installed/ansible_collections/redis_ha"
+    namespace.mkdir(parents=True)
+    (namespace / "sentinel").symlink_to(CHECKOUT)
+
+
 def handed_on(shown: str) -> dict[str, Any]:
     found = re.search(r"^\tRUN: (.*)$", shown, re.MULTILINE)
     assert found, shown
@@ -103,9 +110,7 @@ def test_built_collection_switches_over_on_oldest_supported_ansible_and_redis_py
 @pytest.mark.ci
 def test_result_variables_stay_undefined_before_roles_run_on_oldest_ansible(programs: Path, tmp_path: Path) -> None:
     """An import gives the play a role's variables at once. The oldest ansible-core evaluates them differently."""
-    namespace = tmp_path / "installed/ansible_collections/redis_ha"
-    namespace.mkdir(parents=True)
-    (namespace / "sentinel").symlink_to(CHECKOUT)
+    link_checkout(tmp_path)
     imports = [role_task(name, when=False) for name in (*OPTIONS, "rolling", "fleet", "report")]
     play = {"hosts": "localhost", "gather_facts": False, "tasks": [show_variables_task(), *imports]}
     (tmp_path / "site.yml").write_text(json.dumps([play]))
@@ -117,9 +122,7 @@ def test_result_variables_stay_undefined_before_roles_run_on_oldest_ansible(prog
 @pytest.mark.ci
 def test_rolling_maintenance_runs_hooks_with_imports_on_oldest_ansible(programs: Path, tmp_path: Path) -> None:
     """For an import, the oldest ansible-core evaluates the includes above it again, without the host's variables."""
-    namespace = tmp_path / "installed/ansible_collections/redis_ha"
-    namespace.mkdir(parents=True)
-    (namespace / "sentinel").symlink_to(CHECKOUT)
+    link_checkout(tmp_path)
     (tmp_path / "part.yml").write_text("- name: Own task\n  debug:\n")
     (tmp_path / "hook.yml").write_text("- import_tasks: part.yml\n")
     given = {"rolling_maintenance_tasks": "restart", "rolling_services": [], "rolling_after_tasks": "hook.yml"}
