@@ -24,7 +24,7 @@ from ..checks import CURED_BY_A_MOVE
 from ..task_files import READY_MADE
 from .blocked_replicas import Repair, plan_repairs, read_blockers, reopen_hosts
 from .edits import Answer, calls, checksums, left_out, survey, unsaved_role_warnings
-from .look import Look, Server, disabled_units, services_to_restart
+from .look import Look, Server, disabled_units, services_to_restart, skipped_services
 from .order import (
     MasterGroup,
     RefusalError,
@@ -177,6 +177,8 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         "notes": [*doubts, *outsiders],
         "servers": _servers(groups, wanted, record),
         "disabled": {host: disabled_units(look) for host, look in inputs.looks.items()},
+        # The role does not read this key, but users' plays may.
+        "skipped_services": {host: skipped_services(look) for host, look in inputs.looks.items() if host in left},
         "edits": edits,
         "interrupted": order[0] if order and (record.pending or edits["are_copied"]) else [],
         "blocked_before": list(record.blocked_before),
