@@ -1044,8 +1044,8 @@ releases:
       breaking_changes:
         - If no node may write its ``redis.conf``, a switchover or recovery now succeeds
           with a warning, as it does for nodes without a file. It used to end as ``incomplete``.
-          To stop on such files, set ``precheck_check_config_writable``. Before a rolling
-          maintenance or a recovery, run the playbook ``precheck`` with it.
+          To stop on such files, set ``precheck_check_config_writable``. Before a
+          rolling maintenance or a recovery, run the playbook ``precheck`` with it.
         - drill - a dry run logs in to the master's host, and fails if it cannot.
           Restore the access, or set ``drill_host``.
         - failover, drain - a target on a host to avoid or drain is refused with ``target_avoided``
@@ -1153,4 +1153,112 @@ releases:
       - start.yml
       - summary.yml
       - targets-and-names.yml
+    release_date: '2027-01-04'
+  1.8.0:
+    changes:
+      breaking_changes:
+        - rolling - ``restart``, ``reboot`` and ``upgrade`` are now refused if the
+          login for one host ends on the machine of another host's node. Correct ``ansible_host``,
+          or your SSH configuration.
+        - rolling - the plan and the dry run now refuse a host with an invalid variable.
+          For ``restart``, ``reboot`` and ``upgrade``, they also refuse a ``become``
+          that fails, unless you have ``rolling_before_tasks``. Give the dry run the
+          same options as the real run.
+        - rolling - unless you have set ``rolling_services``, ``restart`` and ``upgrade``
+          now restart each server's own systemd unit, and leave a stopped default
+          service alone. With units of other names, a run could end green without
+          restarting a node, so check that your earlier upgrades have taken effect.
+        - rolling - without ``rolling_services``, a server that has no unit of its
+          own is now refused in the plan, or stops the run if it keeps its run id.
+          Use your own tasks, or set ``rolling_services``.
+      bugfixes:
+        - A hook or maintenance file that includes a file such as ``steps.yml``, ``stop.yml``
+          or ``plan.yml`` now gets yours. Before, Ansible ran the collection's file
+          of that name. Those files now begin with ``redis_ha_``. The plan warns of
+          the names that must stay, such as ``main.yml`` and those of the playbooks
+          and roles.
+        - A task file that imports a role, and then uses a lookup of that role in
+          ``with_``, is no longer refused.
+        - If one Sentinel does not know or reach servers that go by host names, the
+          remedy now begins with name resolution and ``resolve-hostnames``.
+        - Remedies no longer tell you to announce, follow or monitor a loopback address
+          if the deployment also has other addresses. Following the remedy of the
+          check ``one_address`` could make the master a replica of itself.
+        - The remedies of the check ``sentinels_agree`` now change the master's address
+          in the Sentinel's file. They used to advise ``SENTINEL REMOVE``, which drops
+          ``auth-pass`` and the timeouts.
+        - drill - A master that kept answering is no longer reported as possibly stopped.
+        - drill - The plan now warns if a ``systemctl`` stop or start command would
+          miss the master, also if it would hit another server. If the master has
+          a unit of its own, the warning has the values to set.
+        - failover - With TLS, the old master no longer freezes for seconds when the
+          target crashes during a switchover. That could make the rollback fail with
+          ``roll_back_failed``.
+        - failover - ``lossless`` is now false if the run saw a second master that
+          Sentinel or somebody else then demoted. Before, a run that finished an interrupted
+          switchover could report ``true`` although that node's writes were lost.
+        - failover and replace_host roles - A hook may include any role of the collection.
+          That role used to overwrite the results of the outer one, which then lost
+          its summary or its pre-check, or named the wrong report.
+        - recover - If a Sentinel refuses ``PUBLISH`` for another reason than its
+          ACL, the run now promotes the node, and prints the steps that tell the Sentinels
+          by hand. Before, it was refused with advice that could not help.
+        - rolling - ``upgrade`` restarts each server once, as does the example ``patch.yml``.
+          With ``appendonly yes``, the second restart could hang for ever.
+        - rolling - a former master whose ``redis.conf`` only ``become`` can write
+          no longer restarts as a second master. Where a node may still do so unseen,
+          which includes your own tasks and ``rewrite_config=false``, the summary
+          vouches only for the switchovers.
+        - rolling - a node that cannot stop, for example on a full disk, ends the
+          run with its cause instead of hanging it. The plan warns of a node whose
+          last save has failed.
+        - rolling - a switchover whose result was shown is recorded at once, so a
+          run that is interrupted just then no longer ends with "Acknowledged writes
+          may be lost". A possible loss now says what to do next.
+        - rolling - an ``import_tasks`` in a hook no longer ends the run on ansible-core
+          2.16 to 2.18.
+        - rolling - the plan logs in from the hosts' own play, so it no longer refuses
+          an ``ansible_host`` in the ``vars`` of ``import_playbook``, or an SSH key
+          with ``restrict``. Hosts keep the variables of ``ungrouped``.
+        - rolling - the warning before a ``reboot`` is about the units that really
+          run the servers.
+        - wait_for_servers, wait_for_replicas - if a replica has had no link for 10
+          seconds, its login is tried on the master. A refusal, such as that of an
+          old ``masterauth``, is shown with its remedy while the wait goes on. This
+          also applies to rolling maintenance and the post-check.
+        - wait_for_servers, wait_for_replicas, replica - a full resync that starts
+          over, for example because the output buffer overflows, is shown with its
+          remedy. Such repetitions no longer count as progress, so ``stall_timeout``
+          ends the wait.
+      known_issues:
+        - Valkey 7.2.17, 8.0.14, 8.1.13, 9.0.9, 9.1.5 and 9.2.2 change how Sentinel
+          treats hello messages, and are untested. The page Compatibility says what
+          you may see.
+      minor_changes:
+        - The plan warns if a task file names a role, template, script or file of
+          variables that is not where Ansible looks, and says where that is. It now
+          shows every warning about a file, not only the first.
+        - manual - a role and its playbook share a page, special cases stand with
+          their subject, and the new page ``docs/guides/redis-conf.md`` says what
+          a switchover and a restart do to ``redis.conf``. Some pages have moved,
+          so look up your bookmarks in ``docs/README.md``.
+        - rolling - a refused plan lists all obstacles at once, each with the value
+          to set.
+        - rolling - each step of a host is a task of its own, and is shown once, where
+          it happens.
+        - rolling - the summary, the report and ``rolling_result.servers`` say which
+          servers were restarted, and how their versions and builds have changed.
+        - topology_info - each server has ``build_id``, a node has ``rdb_last_save_status``,
+          and a Sentinel has ``process_id`` and ``process_run_id``.
+      release_summary: A rolling maintenance restarts the systemd units that really
+        run your servers, and says which servers it has restarted and upgraded. Earlier
+        versions could end green without restarting a node, so read ``docs/guides/upgrade.md``.
+    fragments:
+      - manual.yml
+      - move.yml
+      - names.yml
+      - remedies.yml
+      - rolling.yml
+      - summary.yml
+      - waits.yml
     release_date: '2027-01-04'
