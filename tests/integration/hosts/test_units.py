@@ -204,6 +204,23 @@ def test_former_master_in_a_folder_of_root_restarts_as_a_replica_and_gets_its_fi
         assert ("may restart as" in run.stdout, "No acknowledged write was lost" in run.stdout) == (False, True)
 
 
+def test_folder_that_a_node_may_write_by_an_acl_does_not_count_as_read_only(workspace):
+    # The hosts have no setfacl. This is what `setfacl -m u:redis:rwx` stores for a folder with the mode 755.
+    grant = (
+        "import os, pwd, struct; redis = pwd.getpwnam('redis').pw_uid; "
+        "entries = (1, 7, -1), (2, 7, redis), (4, 5, -1), (16, 7, -1), (32, 5, -1); "
+        "acl = struct.pack('<i', 2) + b''.join(struct.pack('<HHi', *it) for it in entries); "
+        "os.setxattr('/etc/redis', 'system.posix_acl_access', acl)"
+    )
+    with Site(workspace) as site:
+        site.a.run("chown root:root /etc/redis; chmod 755 /etc/redis; chmod g-s /etc/redis")
+        site.a.run("python3", stdin=grant)
+        run = roll(site, "restart", rolling_hosts="redis-a")
+        assert run.succeeded, run.stdout
+        assert f"\nreplicaof {site.master().address} 6379" in site.a.read("/etc/redis/redis.conf")
+        assert "redis-a: keeps any pending edits of /etc/redis/redis.conf" in plan_of(run)
+
+
 def test_one_dry_run_lists_all_that_a_pair_with_other_addresses_needs(workspace):
     with Site(workspace, OWN_UNITS) as site:
         site.c.run("systemctl disable --now store")
