@@ -256,7 +256,8 @@ def _why_they_disagree(snapshot: Snapshot, opinions: set[tuple[Address | None, i
         return (
             "These are several addresses of one server (one run id). For each Sentinel that does not report"
             f" {best}, one at a time: {how_to_repoint(snapshot.master_name, snapshot.for_other_hosts(best))}. If it"
-            f" cannot reach that address, map its own to {best} in address_map instead."
+            f" cannot reach that address, map its own to {best} in address_map instead, and name that Sentinel last"
+            " in sentinels: nodes are told to follow the address that the first one reports."
         )
     if len({epoch for _address, epoch in opinions}) == 1:
         if (master := _unresolved_master(snapshot)) is not None:
