@@ -15,7 +15,7 @@ from typing import Any
 from ....module_utils._input import addresses
 from ....module_utils._input.times import time_s
 from ....module_utils._model.abridged import abridged
-from ....module_utils._model.wording import NODE, PLURALS, without_servers
+from ....module_utils._model.wording import NODE, PLURALS, counted, without_servers
 from ..._common.host_match import LookUp, host_part, no_dns
 from ..._common.results import Result
 from ..._records.health import Health, MasterView, root_causes
@@ -408,8 +408,8 @@ def _state_file_lines(inputs: PlanInput, record: Record, is_resumed: bool) -> li
 
 
 def _format_age(seconds: float) -> str:
-    size, unit = next((span for span in ((86_400, "days"), (3600, "hours")) if seconds >= 2 * span[0]), (60, "minutes"))
-    return f"{max(seconds, 0) / size:.0f} {unit}"
+    size, unit = next((span for span in ((86_400, "day"), (3600, "hour")) if seconds >= 2 * span[0]), (60, "minute"))
+    return counted(round(max(seconds, 0) / size), unit)
 
 
 def too_late(not_after: str, now: str) -> str:

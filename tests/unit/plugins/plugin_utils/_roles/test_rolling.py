@@ -883,6 +883,11 @@ def test_resume_with_changed_host_list_requires_resume_with_new_hosts() -> None:
     assert "redis-9, which is no longer in the inventory" in plan({**given, "state": gone})["refusal"]
 
 
+def test_age_of_one_minute_is_singular() -> None:
+    soon = "2026-10-05T02:01:00Z"
+    assert plan(asked(MIXED, state=state(["redis-3"]), now=soon))["lines"][0].endswith("worked on 1 minute ago")
+
+
 def test_stale_state_file_requires_rolling_resume_and_empty_file_is_reported():
     half = {"state": state(["redis-3"]), "now": "2027-04-05T02:00:00Z"}
     assert "last worked on 182 days ago. To resume it, set rolling_resume=true" in plan(asked(MIXED, **half))["refusal"]
