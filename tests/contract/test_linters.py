@@ -68,6 +68,7 @@ def test_unavailable_ansible_core_is_skipped_with_reason_locally_and_fails_in_ci
     assert noted.read_text() == ("" if ci else f"ansible-core 2.21: {MISSING}\n")
 
 
+@pytest.mark.ci
 def test_every_shell_script_is_linted() -> None:
     listed = subprocess.run(["git", "ls-files", "-z"], cwd=ROOT, check=True, capture_output=True, text=True).stdout
     scripts = {
