@@ -150,10 +150,13 @@ def unsaved_role_warnings(
     found = {answer.item.host for answer in answers if _without_role(answer)}
     found |= {it.host for it in nodes if not (it.config_file and (rewrite_config or (it.host, it.config_file) in lent))}
     affected = [host for host in hosts if host in found]
+    cause = (
+        "cannot save its role in a file" if rewrite_config else "is not told to save its role (rewrite_config=false)"
+    )
     warning = (
-        f"On {abridged(affected)}, a node cannot save its role in a file, so it may restart as a second master."
+        f"On {abridged(affected)}, a node {cause}, so it may restart as a second master."
         " The run then demotes it, but writes that have reached it are lost."
-        f" Give it a file that it can write{'' if rewrite_config else ' and set rewrite_config=true'}, or first stop"
+        f" {'Give it' if rewrite_config else 'Set rewrite_config=true, with'} a file that it can write, or first stop"
         " the clients that do not ask Sentinel."
     )
     return [warning] if affected else []

@@ -19,7 +19,7 @@ from ..._records.parser import Message, Names
 
 NODE_SERVICE, SENTINEL_SERVICE = DEFAULT_SERVICES = ("redis-server", "redis-sentinel")
 USUAL_SERVICES = ("redis-server", "redis", "valkey-server", "valkey", "redis-sentinel", "valkey-sentinel")
-_SERVER_PACKAGE = re.compile(r"(^|/)(redis|valkey)\d*(-stack)?(-server|-sentinel|-tools)?($|[*=<>:_]|-\d)")
+_SERVER_PACKAGE = re.compile(r"(^|/)(redis|valkey)\d*(-stack)?(-server|-sentinel|-tools)?($|[*=<>:_.]|-[\d*])")
 """A package of the servers, which may be given with a version, as a pattern or as a file."""
 
 
@@ -122,9 +122,13 @@ def questions(look: Look) -> list[str]:
 
 def installs(packages: object) -> dict[str, Any]:
     """Split ``rolling_packages`` into the other packages, which are installed as usual, and those of the servers."""
-    own = [name for name in listed(packages) if _SERVER_PACKAGE.search(name)]
-    parts = [([name for name in listed(packages) if name not in own], {}), (own, {"SYSTEMD_OFFLINE": "1"})]
-    return {"installs": [{"names": names, "environment": environment} for names, environment in parts if names]}
+    names = listed(packages)
+    # Files may need each other, and no repository would supply the missing one.
+    files = [name for name in names if name.endswith(".rpm")]
+    together = files if any(map(_SERVER_PACKAGE.search, files)) else []
+    own = [name for name in names if _SERVER_PACKAGE.search(name) or name in together]
+    parts = [([name for name in names if name not in own], {}), (own, {"SYSTEMD_OFFLINE": "1"})]
+    return {"installs": [{"names": part, "environment": environment} for part, environment in parts if part]}
 
 
 def services_to_restart(look: Look) -> list[str]:
@@ -177,6 +181,8 @@ def servers_left_running(look: Look) -> list[Server]:
     services = services_to_restart(look)
     units = set(map(look.unit_of, services))
     others = [it for it in look.servers if it.pid and not {look.fact_of("within", it.pid), look.own_unit(it)} & units]
+    # Not every host's cgroups name the units.
+    others = [it for it in others if str(it.pid) not in (look.fact_of("main", name) for name in services)]
     if not look.has_default_services:
         return [server for server in others if services and look.fact_of("within", server.pid)]
     # A service whose main process is no server may start any of them, for example in a container.

@@ -363,7 +363,7 @@ def test_ssh_address_shared_by_all_nodes_is_treated_as_gateway() -> None:
         "1. redis-2: has no master now",
         "2. redis-3: has no master now",
         "3. redis-1: needs a switchover of shop",
-        "Sentinels that match no inventory host are not maintained: 192.0.2.11:26379.",
+        "Sentinels that match no inventory host may not be maintained: 192.0.2.11:26379.",
     ]
 
 
@@ -1187,6 +1187,13 @@ def test_plan_warns_that_a_node_which_cannot_save_its_role_may_restart_as_a_seco
     masters["shop"]["nodes"][1].update(node)
     found = plan(asked(masters, wanted=wanted, answers=[answer("redis-2", seen)]))
     assert [note.partition(",")[0] for note in found["notes"] if "second master" in note] == ["On redis-2"] * is_warned
+
+
+def test_warning_of_a_second_master_blames_rewrite_config_and_not_a_writable_file() -> None:
+    found = plan(asked(with_files(), rewrite_config=False, answers=[answer("redis-2", "kept 1 /a")]))
+    (warning,) = (note for note in found["notes"] if "second master" in note)
+    assert "a node is not told to save its role (rewrite_config=false)" in warning
+    assert "Set rewrite_config=true" in warning
 
 
 def test_plan_checks_selected_hosts_and_reports_where_pending_config_edits_are_kept() -> None:

@@ -64,12 +64,14 @@ def planned(host: str, own: dict[str, Any], seen: dict[str, Any], **more: Any) -
 
 SUPERVISED = units("", "redis-sentinel", "supervisor", more=f"within {NODE_PID} supervisor\n")
 UNUSED_DEFAULT = "stopped redis-server\ndisabled redis-server\n"
+MAIN_PROCESS = f"server redis-server\nmain redis-server {NODE_PID}\n"
 STOPPED = {"server": {"pid": 0}}
 CASES: dict[str, tuple[str, dict[str, Any], dict[str, Any], str, str]] = {
     "all is there": (BOTH, {}, units(*DEFAULTS), "", ""),
     "RHEL": (BOTH, {}, units("redis", "redis-sentinel"), "", ""),
     "an instance": (NODE, {}, units("redis-server@a", "", "redis-server", more=UNUSED_DEFAULT), "", ""),
     "default services that may start containers": (BOTH, {}, has(*DEFAULTS), "", ""),
+    "cgroups that name no unit": (NODE, {}, has("redis-server", more=MAIN_PROCESS), "", ""),
     "a container": (BOTH, {}, units("", "redis-sentinel"), "refusal", "restarts the server on port 6379 and nothing"),
     "a supervisor": (BOTH, {}, SUPERVISED, "refusal", "port 6379 (in the unit supervisor) and nothing else"),
     "a supervisor and an upgrade": (BOTH, UPGRADE, SUPERVISED, "refusal", "(in the unit supervisor)"),
@@ -208,6 +210,14 @@ def test_only_the_servers_packages_are_kept_from_restarting_their_services() -> 
 
 
 @pytest.mark.parametrize(
+    "packages",
+    [["redis-*"], ["redis.x86_64"], ["/tmp/valkey-compat-redis-8.0.2.noarch.rpm", "/tmp/valkey-8.0.2.x86_64.rpm"]],
+)
+def test_patterns_and_files_of_the_servers_packages_are_installed_in_one_go(packages: list[str]) -> None:
+    assert installs(packages)["installs"] == [{"names": packages, "environment": {"SYSTEMD_OFFLINE": "1"}}]
+
+
+@pytest.mark.parametrize(
     ("status", "wanted", "is_warned"), [("err", BOTH, True), ("ok", BOTH, False), ("err", NODE, False)]
 )
 def test_plan_warns_of_a_node_to_restart_that_cannot_save(status: str, wanted: str, is_warned: bool) -> None:
@@ -330,7 +340,7 @@ def test_master_without_a_replica_is_told_to_get_one() -> None:
 @pytest.mark.parametrize(("wanted", "is_named"), [("", True), ("redis-1", False)])
 def test_maintenance_of_every_host_names_a_sentinel_that_it_leaves_out(wanted: str, is_named: bool) -> None:
     notes = plan(asked({"shop": master(6379, (1, 2, 3), (1, 2, 13))}, wanted=wanted))["notes"]
-    assert notes == ["Sentinels that match no inventory host are not maintained: 192.0.2.13:26379."] * is_named
+    assert notes == ["Sentinels that match no inventory host may not be maintained: 192.0.2.13:26379."] * is_named
 
 
 def test_failed_look_that_shows_no_replica_is_no_reason_to_ask_for_one() -> None:
