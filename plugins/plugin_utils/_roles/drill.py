@@ -192,7 +192,7 @@ def plan_lines(run: DrillRun) -> list[str]:
             "Check become and Python there."
         )
     if advice := _wrong_units(run):
-        lines.append(f"warning   The drill's commands would miss the master. {advice}")
+        lines.append(f"warning   The drill's commands may miss the master. {advice}")
     nodes = run.precheck.snapshot.nodes
     hosts = {run.host_to_stop, *(host_of(node.address, run.hosts) for node in nodes)}
     if run.selected and (outside := sorted(hosts - {"", *run.selected})):

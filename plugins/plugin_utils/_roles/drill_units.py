@@ -9,7 +9,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 
 from .rolling.look import facts
 
@@ -22,7 +22,8 @@ def unit_of(command: str) -> str:
 
 def wrong_units(commands: Mapping[str, str], pid: int, host: str, stdout: str) -> str:
     """Return which of the commands, given by their variables, miss the master, and what to set; empty if none does."""
-    causes = {name: why for name, command in commands.items() if (why := _why_it_misses(command, pid, stdout))}
+    judged = {name: it for name, it in commands.items() if not _may_start_a_helper(it, commands.values(), stdout)}
+    causes = {name: why for name, command in judged.items() if (why := _why_it_misses(command, pid, stdout))}
     if not causes:
         return ""
     finding = f"On {host}, {' and '.join(dict.fromkeys(causes.values()))}."
@@ -31,6 +32,13 @@ def wrong_units(commands: Mapping[str, str], pid: int, host: str, stdout: str) -
         return f"{finding} Set {' and '.join(causes)} to act on the master alone, which reports the PID {pid or '?'}."
     values = (f"-e \"{name}='{commands[name].rpartition(' ')[0]} {own}'\"" for name in causes)
     return f"{finding} The master runs in the unit {own}, so set: {' '.join(values)}"
+
+
+def _may_start_a_helper(command: str, commands: Iterable[str], stdout: str) -> bool:
+    """Return whether the command starts a stopped unit that no other command names. That unit may wake the master."""
+    unit = unit_of(command)
+    is_alone = [*map(unit_of, commands)].count(unit) == 1
+    return command.startswith("systemctl start") and is_alone and unit in facts(stdout, "stopped")
 
 
 def _why_it_misses(command: str, pid: int, stdout: str) -> str:

@@ -116,7 +116,7 @@ def _listed_twice(pair: Pair, setting: str, wanted: object, where: str, is_certa
         shown(pair.values(setting)[0]),
         shown(pair.values(setting)[1]),
         f"after the switchover the old master {where} as well as at {master}, and then a failback would be refused",
-        pair.loopback_remedy
+        (pair.loopback_remedy if setting == "replica-announce-ip" else "")
         or f"On {master}: CONFIG SET {setting} {shown(str(wanted))}, and {how_to_save(pair.master)}.",
         prevents_failback=is_certain,
     )

@@ -84,3 +84,10 @@ def test_other_servers_are_pointed_to_the_real_address_of_the_master() -> None:
     old = (replica_entry(S, master=None, flags=frozenset({"slave", "s_down"}), last_ok_ping_ms=90_000),)
     seen = replace(seen, sentinels=tuple(replace(view, replicas=old) for view in seen.sentinels))
     assert "`replicaof 10.0.0.1 6379`" in node_check(seen, unreachable(S)).remedy
+
+
+def test_wrong_announced_port_keeps_its_own_remedy_on_loopback() -> None:
+    profile = Profile(settings={"replica-announce-port": "7000"})
+    seen = replace(first_monitors(LOCAL), nodes=(master_node(LOCAL, profile=profile), replica_node(R, profile=profile)))
+    (found,) = compare(seen, R).differences
+    assert "CONFIG SET replica-announce-port 6379" in found.remedy

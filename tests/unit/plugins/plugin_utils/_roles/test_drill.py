@@ -145,6 +145,13 @@ def test_plan_warns_if_the_default_commands_miss_the_master(stdout: str, cause: 
     assert found["refusal"] == ""
 
 
+def test_remedy_covers_both_commands_if_they_stop_and_start_an_unused_unit() -> None:
+    commands = {"stop_command": "systemctl stop redis-server", "start_command": "systemctl start redis-server"}
+    (warning,) = warnings_of(looked(f"{OWN_STORE}{DEFAULT_UNIT}stopped redis-server", **commands))
+    assert "'systemctl stop store'" in warning
+    assert "'systemctl start store'" in warning
+
+
 @pytest.mark.parametrize(
     ("stdout", "more"),
     [
@@ -158,8 +165,12 @@ def test_plan_warns_if_the_default_commands_miss_the_master(stdout: str, cause: 
             f"{OWN_STORE}service all.target",
             {"stop_command": "systemctl stop all.target", "start_command": "systemctl start all.target"},
         ),
+        (
+            f"{OWN_STORE}service thaw\nstopped thaw",
+            {"stop_command": f"{FREEZE} store", "start_command": "systemctl start thaw"},
+        ),
     ],
-    ids=["Debian", "alias", "unit of a container", "no cgroup", "no PID", "other commands", "target"],
+    ids=["Debian", "alias", "unit of a container", "no cgroup", "no PID", "other commands", "target", "helper"],
 )
 def test_plan_is_quiet_if_the_commands_may_reach_the_master(stdout: str, more: dict[str, Any]) -> None:
     assert warnings_of(looked(stdout, **more)) == []
