@@ -1164,6 +1164,9 @@ releases:
           For ``restart``, ``reboot`` and ``upgrade``, they also refuse a ``become``
           that fails, unless you have ``rolling_before_tasks``. Give the dry run the
           same options as the real run.
+        - rolling - the run stops if your tasks include ``main.yml``, ``host.yml``
+          or ``end.yml`` and so get the role's file instead of yours. Rename your
+          file, or give its full path.
         - rolling - unless you have set ``rolling_services``, ``restart`` and ``upgrade``
           now restart each server's own systemd unit, and leave a stopped default
           service alone. With units of other names, a run could end green without
