@@ -118,15 +118,21 @@ def test_recovery_succeeds_only_if_no_node_can_write(read_only):
 
 
 @pytest.mark.parametrize("layout", LAYOUTS)
-def test_rolling_maintenance_writes_no_role_into_a_file_that_the_node_cannot_change(layout):
+def test_rolling_maintenance_keeps_a_role_in_a_file_that_the_node_cannot_change_only_for_the_restart(layout):
     with Deployment(replicas=0, sentinels=0) as deployment, read_only_files(deployment, layout):
         (node,) = deployment.nodes()
         before = node.config_path.read_text()
-        script = ["/bin/sh", CHECKOUT / "roles/rolling/files/redis_ha_pending_edits.sh"]
-        said = [
-            subprocess.check_output([*script, action, node.config_path, str(node.pid), "192.0.2.22 6379"], text=True)
-            for action in ("look", "copy", "put_back")
-        ]
-        assert said[0].startswith(f"read_only {node.config_path}\n")
+
+        def call(action, master=""):
+            script = CHECKOUT / "roles/rolling/files/redis_ha_pending_edits.sh"
+            return subprocess.check_output(
+                ["/bin/sh", script, action, node.config_path, str(node.pid), master], text=True
+            )
+
+        assert call("look").startswith(f"read_only {node.config_path}\nlendable {node.config_path}\n")
+        call("set_role", "192.0.2.22 6379")
+        comment, role = node.config_path.read_text().removeprefix(before).splitlines()
+        assert (comment[0], role) == ("#", "REPLICAOF 192.0.2.22 6379")
+        call("set_role")
         assert node.config_path.read_text() == before
         assert list(node.config_path.parent.iterdir()) == [node.config_path]
