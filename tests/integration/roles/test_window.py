@@ -218,7 +218,10 @@ def test_rolling_maintenance_finishes_current_host_at_deadline_and_resumes_later
     assert places(two_masters) == before
     assert f"resumes the maintenance that was begun at {stored['began_at']}" in run.stdout
     moves = [line for line in history(record) if line["outcome"] == "switched"]
-    assert re.search(rf"Every host is done: .*\. {len(moves)} moves\. No acknowledged write was lost\.", run.stdout)
+    assert re.search(
+        rf"Every host is done: .*\. {len(moves)} moves\. No acknowledged write was lost in the switchovers\.",
+        run.stdout,
+    )
     assert (workspace.reports / "all.html").read_text().count('fill="var(--tone)"') == len(HOSTS)
     assert not {"changed", "failed"} & json.loads(state.read_text()).keys()
 
