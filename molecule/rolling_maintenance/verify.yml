@@ -17,13 +17,15 @@
       ansible.builtin.assert:
         that:
           - away.stdout_lines | select('match', '(cart|jobs|shop|user):[ ]connected master slave$') | length == 4 * times | int
-          - away.stdout_lines | select('match', 'sentinel:[ ]PONG PONG$') | length == times | int
-          - away.stdout_lines | length == 5 * times | int
+          - away.stdout_lines | select('match', 'sentinel:[ ]PONG PONG$') | length == sentinel_times | int
+          - away.stdout_lines | length == 4 * times | int + sentinel_times | int
         fail_msg: "{{ away.stdout }}"
         quiet: true
       vars:
         # The run that restarts servers stopped before the first host. The upgrade reached every host.
         times: "{{ 1 if inventory_hostname == 'rolling-1' else 2 }}"
+        # On rolling-3 that run stopped at the node that did not come back, before the Sentinel's turn.
+        sentinel_times: "{{ 2 if inventory_hostname == 'rolling-2' else 1 }}"
 
     - name: Every server has its new version
       ansible.builtin.assert:
