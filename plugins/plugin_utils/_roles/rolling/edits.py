@@ -150,14 +150,15 @@ def unsaved_role_warnings(
     found = {answer.item.host for answer in answers if _without_role(answer)}
     found |= {it.host for it in nodes if not (it.config_file and (rewrite_config or (it.host, it.config_file) in lent))}
     affected = [host for host in hosts if host in found]
-    cause = (
-        "cannot save its role in a file" if rewrite_config else "is not told to save its role (rewrite_config=false)"
-    )
+    if rewrite_config:
+        cause, remedy = "cannot save its role in a file", "Give it a file that it can write"
+    else:
+        cause = "is not told to save its role (rewrite_config=false)"
+        remedy = "Set rewrite_config=true, with a file that it can write"
     warning = (
         f"On {abridged(affected)}, a node {cause}, so it may restart as a second master."
         " The run then demotes it, but writes that have reached it are lost."
-        f" {'Give it' if rewrite_config else 'Set rewrite_config=true, with'} a file that it can write, or first stop"
-        " the clients that do not ask Sentinel."
+        f" {remedy}, or first stop the clients that do not ask Sentinel."
     )
     return [warning] if affected else []
 

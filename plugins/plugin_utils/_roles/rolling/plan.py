@@ -360,9 +360,9 @@ def _has_cordoned_replica_in_sync(group: MasterGroup, hosts: Sequence[str]) -> b
 
 
 def _outside_the_inventory(groups: Sequence[MasterGroup]) -> list[str]:
-    """Name the Sentinels that a maintenance of every host may leave running. They may also be on a host's second address."""
+    """Name the Sentinels without a known host. One that uses a second address of a host may be restarted anyway."""
     unmatched = abridged(sorted({it.address for group in groups for it in group.sentinels if not it.host}))
-    return [f"Sentinels that match no inventory host may not be maintained: {unmatched}."] if unmatched else []
+    return [f"The run may miss Sentinels that match no inventory host: {unmatched}."] if unmatched else []
 
 
 def _outside_limit(hosts: Sequence[str], selected: Sequence[str]) -> str:

@@ -363,7 +363,7 @@ def test_ssh_address_shared_by_all_nodes_is_treated_as_gateway() -> None:
         "1. redis-2: has no master now",
         "2. redis-3: has no master now",
         "3. redis-1: needs a switchover of shop",
-        "Sentinels that match no inventory host may not be maintained: 192.0.2.11:26379.",
+        "The run may miss Sentinels that match no inventory host: 192.0.2.11:26379.",
     ]
 
 

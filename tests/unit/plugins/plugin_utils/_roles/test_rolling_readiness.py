@@ -340,7 +340,7 @@ def test_master_without_a_replica_is_told_to_get_one() -> None:
 @pytest.mark.parametrize(("wanted", "is_named"), [("", True), ("redis-1", False)])
 def test_maintenance_of_every_host_names_a_sentinel_that_it_leaves_out(wanted: str, is_named: bool) -> None:
     notes = plan(asked({"shop": master(6379, (1, 2, 3), (1, 2, 13))}, wanted=wanted))["notes"]
-    assert notes == ["Sentinels that match no inventory host may not be maintained: 192.0.2.13:26379."] * is_named
+    assert notes == ["The run may miss Sentinels that match no inventory host: 192.0.2.13:26379."] * is_named
 
 
 def test_failed_look_that_shows_no_replica_is_no_reason_to_ask_for_one() -> None:
