@@ -145,6 +145,17 @@ def test_plan_warns_if_the_default_commands_miss_the_master(stdout: str, cause: 
     assert found["refusal"] == ""
 
 
+@pytest.mark.parametrize(
+    ("start_command", "state"),
+    [(f"{THAW} other", "stopped other"), ("systemctl start other", "main other 9")],
+    ids=["a signal to a stopped unit", "the start of another server"],
+)
+def test_only_the_start_of_a_stopped_unit_passes_for_a_helper(start_command: str, state: str) -> None:
+    found = looked(f"{OWN_STORE}service other\n{state}", stop_command=f"{FREEZE} store", start_command=start_command)
+    (warning,) = warnings_of(found)
+    assert "drill_start_command=" in warning
+
+
 def test_remedy_covers_both_commands_if_they_stop_and_start_an_unused_unit() -> None:
     commands = {"stop_command": "systemctl stop redis-server", "start_command": "systemctl start redis-server"}
     (warning,) = warnings_of(looked(f"{OWN_STORE}{DEFAULT_UNIT}stopped redis-server", **commands))

@@ -202,6 +202,10 @@ def test_plan_lists_the_units_and_stores_them_for_a_resumed_run() -> None:
     assert [it["unit"] for it in plan(asked(SITE, state=found["state"]))["servers"][BOTH]] == ["store", "watch"]
 
 
+def test_files_of_other_packages_are_installed_as_usual() -> None:
+    assert [it["names"] for it in installs("redis,/tmp/agent.rpm")["installs"]] == [["/tmp/agent.rpm"], ["redis"]]
+
+
 def test_only_the_servers_packages_are_kept_from_restarting_their_services() -> None:
     assert installs("redis-server,redis-exporter,/tmp/valkey-9.rpm")["installs"] == [
         {"names": ["redis-exporter"], "environment": {}},
