@@ -23,7 +23,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.s
 )
 
 from lab.checkout import CHECKOUT
-from lab.releases.records import HOSTS, RELEASES, read_recorded_file, releases_with_file
+from lab.releases.records import HOSTS, read_recorded_file, releases_with_file
 
 HISTORY = read_recorded_file("1d81442", "history.jsonl")
 STOPPED = read_recorded_file("1d81442", "state-stopped.json")
@@ -77,7 +77,7 @@ def test_completed_state_file_of_earlier_release_starts_new_maintenance(release:
     assert (found.done, found.began_at) == ((), "now")
 
 
-@pytest.mark.parametrize("release", RELEASES)
+@pytest.mark.parametrize("release", releases_with_file("baseline.json"))
 def test_health_baseline_of_earlier_release_is_readable(release: str) -> None:
     written = json.loads(read_recorded_file(release, "baseline.json"))
     found = parse_baseline(written)

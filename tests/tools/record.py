@@ -1,23 +1,21 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run a release on real servers, and keep what it returned and wrote: `record.py VERSION`, after `surface.py VERSION`.
+"""Run the last release on real servers, and keep what it returned and wrote. Run `surface.py` first.
 
 results.txt has the keys of the results of its examples. baseline.json, history.jsonl, pending.json and the state files are as the release wrote them.
-cordon.json has the `replica-priority` of a node before its cordon, and with it.
-plays.json has how the plays of lab/releases/plays.py end, where that differs from the release before.
-cordon-unsaved.json has the settings of a node whose cordon was not saved. redis.conf.applied is from the example project.
+cordon.json has the `replica-priority` of a node before its cordon, and with it. cordon-unsaved.json has the settings of a node whose cordon was not saved.
+redis.conf.lent has the lines that lend a role to a read-only redis.conf. redis.conf.applied is from the example project.
+A sample is dropped if one of the same shape is kept already.
 """
 
 from __future__ import annotations
 
-import argparse
 import json
 import shutil
 import socket
-import sys
-from collections.abc import Mapping, Sequence
-from fnmatch import fnmatchcase
+import subprocess
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -26,24 +24,20 @@ from tools.surface import unpacked
 from lab import Deployment
 from lab.checkout import CHECKOUT
 from lab.errors import LabError
-from lab.releases.plays import CASES, comparable_play_outcome, recorded_play_names
+from lab.faults.unwritable_config import LAYOUTS, read_only_files
 from lab.releases.records import (
-    COMMITS,
     FOLDER,
     HOSTS,
-    RELEASES,
+    LAST_COMMIT,
+    LAST_RELEASE,
     inventory_for_examples,
-    read_patched_file,
     render_applied_config,
     result_keys,
     run_examples,
-    store_patched_file,
     store_public_names,
 )
 from lab.runners.playbooks import PlaybookRun, Workspace
-from lab.servers.binaries import install_lock
 from lab.servers.replica_priority import priority
-from lab.sites.user_plays import two_deployments
 
 
 def _demand(run: PlaybookRun, status: str = "successful") -> None:
@@ -119,11 +113,22 @@ def record_cordon(deployment: Deployment, workspace: Workspace, environment: Map
     (folder / "cordon.json").write_text(json.dumps({"before": 42, "cordoned": priority(node)}) + "\n")
     with unsaved.client() as client:
         settings = client.config_get("replica-priority", "cluster-migration-barrier")
-    if settings["cluster-migration-barrier"] != "1":
-        (folder / "cordon-unsaved.json").write_text(json.dumps(settings, sort_keys=True) + "\n")
+    (folder / "cordon-unsaved.json").write_text(json.dumps(settings, sort_keys=True) + "\n")
 
 
-def record_stored(release: str, tree: Path, folder: Path) -> None:
+def record_lent_role(tree: Path, folder: Path) -> None:
+    """Keep the lines that rolling maintenance adds to a file which the node cannot write."""
+    with Deployment(replicas=0, sentinels=0) as deployment, read_only_files(deployment, LAYOUTS[0]):
+        (node,) = deployment.nodes()
+        own = node.config_path.read_text()
+        script = tree / "roles/rolling/files/redis_ha_pending_edits.sh"
+        subprocess.run(["sh", script, "set_role", node.config_path, str(node.pid), "192.0.2.22 6379"], check=True)
+        if not (lent := node.config_path.read_text().removeprefix(own)):
+            raise LabError("no role was lent: run this as root")
+        (folder / "redis.conf.lent").write_text(lent)
+
+
+def record_stored(tree: Path, folder: Path) -> None:
     """Keep the results of the examples, and the files that the release stores."""
     with (
         Deployment(host=HOSTS, down_after_ms=10_000, failover_timeout_ms=10_000) as deployment,
@@ -136,59 +141,49 @@ def record_stored(release: str, tree: Path, folder: Path) -> None:
             "REDIS_SENTINELS": deployment.sentinel_addresses[0],
             "USER": "ann",
         }
-        run = run_examples([release], deployment, workspace, environment)
+        run = run_examples(deployment, workspace, environment)
         _demand(run)
-        store_public_names(release, "results.txt", result_keys(run))
-        # The example of health_check had the first of these names up to 1.2.0.
-        (checked,) = run.results("Look whether the deployment is fit") or run.results(
-            "Check whether a switchover would"
-        )
-        baseline = checked["snapshot"]
-        (folder / "baseline.json").write_text(json.dumps(baseline) + "\n")
-        if (tree / "playbooks/history.yml").exists():
-            record_history(deployment, workspace, environment, folder)
-        if (tree / "roles/rolling").exists():
-            record_states(workspace, environment, folder)
-        if (tree / "plugins/modules/record_moves.py").exists():
-            record_pending(workspace, environment, folder)
-        if (tree / "plugins/modules/cordon.py").exists():
-            record_cordon(deployment, workspace, environment, folder)
-        if (tree / "examples/templates/wanted.conf.j2").exists():
-            (folder / "redis.conf.applied").write_text(render_applied_config(tree, workspace))
+        store_public_names("results.txt", result_keys(run))
+        (checked,) = run.results("Check whether a switchover would")
+        (folder / "baseline.json").write_text(json.dumps(checked["snapshot"]) + "\n")
+        record_history(deployment, workspace, environment, folder)
+        record_states(workspace, environment, folder)
+        record_pending(workspace, environment, folder)
+        record_cordon(deployment, workspace, environment, folder)
+        (folder / "redis.conf.applied").write_text(render_applied_config(tree, workspace))
 
 
-def store_outcome(release: str, name: str, outcome: dict[str, Any]) -> None:
-    """Keep how one play has ended on a release, and forget the plays that no longer exist."""
-    # A recording of another release rewrites the same files.
-    with install_lock("recorded-plays"):
-        found = read_patched_file("plays.json").get(release, {}) | {name: outcome}
-        store_patched_file(release, "plays.json", {play: found[play] for play in CASES if play in found})
+def _keys(value: Any, above: str = "") -> Iterator[str]:
+    if isinstance(value, list):
+        for element in value:
+            yield from _keys(element, above)
+    elif isinstance(value, dict):
+        for key, inner in value.items():
+            # Addresses are data, and a format's number is part of the shape.
+            path = f"{above}.{'*' if '.' in key else key}"
+            yield f"{path} {inner}" if key == "format" else path
+            yield from _keys(inner, path)
 
 
-def record_plays(release: str, tree: Path, patterns: Sequence[str]) -> None:
-    """Keep how the plays end whose names match one of some patterns."""
-    with two_deployments() as servers:
-        for name in (
-            name for name in recorded_play_names(release) if any(fnmatchcase(name, pattern) for pattern in patterns)
-        ):
-            with CASES[name].site(*servers) as site:
-                ended = CASES[name].run(site, ANSIBLE_COLLECTIONS_PATH=str(tree.parents[2]))
-                store_outcome(release, name, comparable_play_outcome(site, ended))
+def shape_of(sample: Path) -> object:
+    """The keys of each record in a sample. Of a node's settings, the values count too."""
+    text = sample.read_text()
+    if sample.name.startswith(("cordon", "redis.conf")):
+        return text
+    return [set(_keys(json.loads(line))) for line in text.splitlines()]
 
 
-def main(arguments: Sequence[str]) -> None:
-    """Write the files of one release."""
-    parser = argparse.ArgumentParser(prog="record.py", description="Keeps what a release returns and writes.")
-    parser.add_argument("release", choices=RELEASES, help="as for surface.py")
-    parser.add_argument(
-        "--plays", nargs="+", metavar="PATTERN", help="record the plays of these names, and nothing else"
-    )
-    given = parser.parse_args(arguments)
-    with unpacked(COMMITS[given.release]) as tree:
-        if not given.plays:
-            record_stored(given.release, tree, FOLDER / given.release)
-        record_plays(given.release, tree, given.plays or ["*"])
+def main() -> None:
+    """Write the files of the last release."""
+    folder = FOLDER / LAST_RELEASE
+    folder.mkdir(exist_ok=True)
+    with unpacked(LAST_COMMIT) as tree:
+        record_lent_role(tree, folder)
+        record_stored(tree, folder)
+    for sample in list(folder.iterdir()):
+        if shape_of(sample) in (shape_of(other) for other in FOLDER.glob(f"*/{sample.name}") if other != sample):
+            sample.unlink()
 
 
 if __name__ == "__main__":
-    main(sys.argv[1:])
+    main()

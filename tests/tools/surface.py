@@ -1,32 +1,30 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Write down what users can rely on in a release: `surface.py VERSION`. The result is kept in tests/releases.
+"""Write down what users can rely on in the last release. The result is kept in tests/releases.
 
-surface.txt has one public name or default on each line. examples.json has how its examples differ from those of the release before.
+surface.txt has one public name or default on each line, and examples.json has the examples.
 Both are read from the files of the commit: none of its code runs. Other tests hold the documentation of modules and roles
 against what these really take and return.
 """
 
 from __future__ import annotations
 
-import argparse
 import ast
 import io
 import json
 import re
 import subprocess
-import sys
 import tarfile
 import tempfile
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
 import yaml
 
-from lab.releases.records import COMMITS, FOLDER, RELEASES, store_patched_file, store_public_names
+from lab.releases.records import FOLDER, LAST_COMMIT, store_public_names
 
 ROOT = Path(__file__).resolve().parents[2]
 COLLECTION = "redis_ha.sentinel."
@@ -34,9 +32,7 @@ KINDS = {"modules": "module", "filter": "filter", "inventory": "inventory", "loo
 """Folder below plugins/ -> the word with which the lines of its plugins begin."""
 FIRST_CELL = re.compile(r"^\| (`\w+`[^|]*)\|", re.MULTILINE)
 DEPRECATED_ERROR = re.compile(r"^\| error `(\w+)` \|", re.MULTILINE)
-SHORT_NAME = re.compile(r"^\w+: (?:>-\s+)?\"?\{\{ (\w+) \| default\(", re.MULTILINE)
-"""How the first releases took a variable of a role by a shorter name, in the files of playbooks/vars."""
-GENERATED_SHORT_NAME = re.compile(r'}}" # -e (\w+)$', re.MULTILINE)
+SHORT_NAME = re.compile(r'}}" # -e (\w+)$', re.MULTILINE)
 STEP = re.compile(r"\b(?:_phase|Step)\(\s*\"(\w+)\"")
 ARTIFACT = re.compile(r"C\((redis_ha_\w+)\)")
 INTERNAL = "[INTERNAL]"
@@ -96,8 +92,6 @@ def _documented(folder: Path) -> dict[str, dict[str, Any]]:
 def _plugin(tree: Path, parts: Mapping[str, Any]) -> Iterator[str]:
     documentation = parts["DOCUMENTATION"]
     yield "exists"
-    if INTERNAL in str(documentation):
-        yield "internal"
     yield from _options(documentation.get("options"))
     for fragment in documentation.get("extends_documentation_fragment", ()):
         if fragment.startswith(COLLECTION):
@@ -110,17 +104,17 @@ def _plugin(tree: Path, parts: Mapping[str, Any]) -> Iterator[str]:
 
 
 def plugins(tree: Path) -> Iterator[str]:
-    """Modules and other plugins. A name that meta/runtime.yml leads to another plugin has all that this plugin has."""
+    """The public modules and other plugins. A name that meta/runtime.yml leads to another plugin has all that this plugin has."""
     runtime = _yaml((tree / "meta/runtime.yml").read_text())
     for folder, kind in KINDS.items():
-        found = _documented(tree / "plugins" / folder)
-        for name, route in runtime.get("plugin_routing", {}).get(folder, {}).items():
-            found[name] = found[route["redirect"].removeprefix(COLLECTION)]
-        yield from (f"{kind} {name} {line}" for name, parts in found.items() for line in _plugin(tree, parts))
-    for group, members in runtime["action_groups"].items():
-        routes = runtime.get("plugin_routing", {}).get("modules", {})
-        others = [name for name, route in routes.items() if route["redirect"].removeprefix(COLLECTION) in members]
-        yield from (f"group {group} has {member}" for member in (*members, *others))
+        documented = _documented(tree / "plugins" / folder).items()
+        found = {name: parts for name, parts in documented if INTERNAL not in str(parts["DOCUMENTATION"])}
+        groups = runtime["action_groups"] if kind == "module" else {}
+        routes = runtime.get("plugin_routing", {}).get(folder, {})
+        targets = {name: route["redirect"].removeprefix(COLLECTION) for name, route in routes.items()}
+        for name, target in ({name: name for name in found} | targets).items():
+            yield from (f"{kind} {name} {line}" for line in _plugin(tree, found[target]))
+            yield from (f"group {group} has {name}" for group, members in groups.items() if target in members)
 
 
 def variables_set_by(tasks: Iterable[Mapping[str, Any]]) -> Iterator[str]:
@@ -156,10 +150,7 @@ def playbooks(tree: Path) -> Iterator[str]:
     """The playbooks, and the short names by which they take options."""
     for path in tree.glob("playbooks/*.yml"):
         yield f"playbook {path.stem} exists"
-        yield from (f"playbook {path.stem} variable {name}" for name in GENERATED_SHORT_NAME.findall(path.read_text()))
-        for file in set(re.findall(r"\bvars/\w+\.yml", path.read_text())):
-            names = SHORT_NAME.findall((path.parent / file).read_text())
-            yield from (f"playbook {path.stem} variable {name}" for name in names)
+        yield from (f"playbook {path.stem} variable {name}" for name in SHORT_NAME.findall(path.read_text()))
 
 
 def awx(tree: Path) -> Iterator[str]:
@@ -227,18 +218,12 @@ def unpacked(commit: str) -> Iterator[Path]:
         yield tree
 
 
-def main(arguments: Sequence[str]) -> None:
-    """Write the files of one release."""
-    parser = argparse.ArgumentParser(prog="surface.py", description="Writes down the public names of a release.")
-    parser.add_argument(
-        "release", choices=RELEASES, help="add a new one to COMMITS in tests/lab/releases/records.py first"
-    )
-    release = parser.parse_args(arguments).release
-    with unpacked(COMMITS[release]) as tree:
-        (FOLDER / release).mkdir(parents=True, exist_ok=True)
-        store_public_names(release, "surface.txt", surface(tree))
-        store_patched_file(release, "examples.json", examples(tree))
+def main() -> None:
+    """Write the files of the last release."""
+    with unpacked(LAST_COMMIT) as tree:
+        store_public_names("surface.txt", surface(tree))
+        (FOLDER / "examples.json").write_text(json.dumps(examples(tree), indent=1) + "\n")
 
 
 if __name__ == "__main__":
-    main(sys.argv[1:])
+    main()

@@ -55,7 +55,7 @@ class CheckSpec:
         may_recover: Whether it may become ``ok`` by itself within seconds, so that it is retried.
         disturbed_by_failover: Whether it may fail only because a failover is in progress.
         only_for_fence: Whether it matters only to switchovers that block writes on the old master (a fence).
-        is_advisory: Whether ``fail_on`` ignores it. A new warning must not fail a job that passed before an upgrade.
+        is_advisory: Whether ``fail_on`` ignores it.
     """
 
     name: str

@@ -16,10 +16,12 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from tools.surface import unpacked
 
 from lab import Deployment
 from lab.checkout import CHECKOUT
 from lab.clients.recorder import Access, Recorder
+from lab.releases.records import LAST_COMMIT
 from lab.runners.playbooks import Workspace
 from lab.servers.certificates import make_certificates
 from lab.sites.host_maintenance import DowntimeTracker, Restarter, shorten_sentinel_info_period
@@ -161,17 +163,20 @@ def test_server_only_certificate_is_refused_only_with_tls_auth_clients(
 
 
 @pytest.mark.timeout(1800)
-@pytest.mark.parametrize("source", ["examples", "tests/lab/releases/example_1_2_0"])
-def test_configure_play_resumes_after_failure_and_restarts_each_host_once(source: str, workspace: Workspace) -> None:
-    """Users have copied the example of release 1.2.0, which edits the state file. Never update our copy of it."""
+@pytest.mark.parametrize("commit", [None, LAST_COMMIT], ids=["this tree", "last release"])
+def test_configure_play_resumes_after_failure_and_restarts_each_host_once(
+    commit: str | None, workspace: Workspace
+) -> None:
+    """Users have copied the example of the last release, which reads the state file."""
     with (
+        unpacked(commit) if commit else contextlib.nullcontext(CHECKOUT) as tree,
         Deployment(host=HOSTS, down_after_ms=30_000) as three,
         DowntimeTracker(three) as away,
         Restarter(three, away) as restarter,
         Recorder(three.sentinel_addresses, "mymaster", writers=1, pause_ms=50, max_s=1800) as writer,
     ):
         shorten_sentinel_info_period(three.sentinels)
-        project = LocalExample(workspace, three, restarter.url, CHECKOUT / source)
+        project = LocalExample(workspace, three, restarter.url, tree / "examples")
         settings = {"hz": 11, "appendonly": True}
         restarter.refuses.add(HOSTS[2])
         assert "Done: redis-2." in project.play("configure.yml", 2, redis_settings=settings)

@@ -10,12 +10,12 @@ import json
 import pytest
 
 from lab import Deployment
-from lab.releases.records import HOSTS, read_recorded_file, releases_with_distinct_file
+from lab.releases.records import HOSTS, read_recorded_file, releases_with_file
 from lab.runners.modules import run_module
 from lab.servers.replica_priority import priority
 
 
-@pytest.mark.parametrize("release", releases_with_distinct_file("cordon.json"))
+@pytest.mark.parametrize("release", releases_with_file("cordon.json"))
 @pytest.mark.ci
 def test_cordon_set_by_earlier_release_is_honored_and_can_be_lifted(release: str) -> None:
     stored = json.loads(read_recorded_file(release, "cordon.json"))
@@ -34,7 +34,7 @@ def test_cordon_set_by_earlier_release_is_honored_and_can_be_lifted(release: str
         assert priority(node) == stored["before"]
 
 
-@pytest.mark.parametrize("release", releases_with_distinct_file("cordon-unsaved.json"))
+@pytest.mark.parametrize("release", releases_with_file("cordon-unsaved.json"))
 @pytest.mark.ci
 def test_unsaved_cordon_of_earlier_release_is_saved_to_config_by_rerun(release: str) -> None:
     stored = json.loads(read_recorded_file(release, "cordon-unsaved.json"))

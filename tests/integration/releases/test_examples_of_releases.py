@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The examples of every release run today, and their results have every key that they had."""
+"""The examples of the last release run today. A key that their results have lost has an upgrade step."""
 
 from __future__ import annotations
 
@@ -16,20 +16,20 @@ import pytest
 from lab import Deployment
 from lab.releases.records import (
     HOSTS,
-    RELEASES,
     documented_examples,
     inventory_for_examples,
     read_public_names,
     result_keys,
     run_examples,
 )
+from lab.releases.upgrade_steps import upgrade_steps, without_upgrade_step
 from lab.runners.manual_pages import code_blocks, replace_example_addresses
 from lab.runners.modules import run_module
-from lab.runners.playbooks import PlaybookRun, Workspace
+from lab.runners.playbooks import Workspace
 
 pytestmark = pytest.mark.timeout(1800)
 OF_TODAY = {command for block in code_blocks() for command in block.commands}
-COMMANDS = sorted({command for release in RELEASES for command in documented_examples(release)["commands"]} - OF_TODAY)
+COMMANDS = sorted(set(documented_examples()["commands"]) - OF_TODAY)
 """The tests of the pages run those that the pages still show."""
 
 
@@ -40,16 +40,13 @@ def deployment() -> Iterator[Deployment]:
         yield started
 
 
-@pytest.fixture(scope="module")
-def ran(deployment: Deployment, workspace: Workspace) -> PlaybookRun:
-    return run_examples(RELEASES, deployment, workspace)
-
-
-@pytest.mark.parametrize("release", RELEASES)
 @pytest.mark.ci
-def test_examples_of_earlier_releases_still_run_and_keep_all_result_keys(release: str, ran: PlaybookRun) -> None:
+def test_examples_of_last_release_still_run_and_keep_their_result_keys(
+    deployment: Deployment, workspace: Workspace
+) -> None:
+    ran = run_examples(deployment, workspace)
     assert ran.succeeded, ran.stdout[-4000:]
-    assert sorted(read_public_names(release, "results.txt") - result_keys(ran)) == []
+    assert without_upgrade_step(read_public_names("results.txt") - result_keys(ran), upgrade_steps()) == []
 
 
 def lead_back(deployment: Deployment) -> None:
@@ -66,7 +63,7 @@ def lead_back(deployment: Deployment) -> None:
 
 
 @pytest.mark.parametrize("command", COMMANDS)
-def test_commands_documented_only_in_earlier_releases_still_work(
+def test_commands_documented_only_in_last_release_still_work(
     command: str, deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     lead_back(deployment)

@@ -18,7 +18,7 @@ from tools.surface import unpacked
 
 from lab import Deployment
 from lab.checkout import COLLECTIONS
-from lab.releases.records import COMMITS, HOSTS, LAST_RELEASE
+from lab.releases.records import HOSTS, LAST_COMMIT
 from lab.runners.playbooks import Workspace, files_containing
 
 pytestmark = pytest.mark.timeout(1800)
@@ -100,7 +100,7 @@ SET_UPS = {
 
 @pytest.fixture(scope="module")
 def released():
-    with unpacked(COMMITS[LAST_RELEASE]) as tree:
+    with unpacked(LAST_COMMIT) as tree:
         yield tree.parents[2]
 
 

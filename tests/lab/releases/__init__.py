@@ -1,4 +1,4 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is recorded of earlier releases, and the plays that must end as they did there."""
+"""What an upgrade must keep: the last release's names and examples, users' plays, and stored files."""

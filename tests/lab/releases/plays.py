@@ -1,11 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Plays that run on the releases and on this tree alike. tools/record.py keeps how each ends on a release."""
+"""Plays as users write them by the manual. The tests say how each must end."""
 
 from __future__ import annotations
 
-import json
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext
@@ -13,9 +12,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from lab.releases import deployments
-from lab.releases.records import RELEASES
 from lab.servers.deployment import Deployment
-from lab.servers.replica_priority import priority
 from lab.sites.user_plays import LEAVE, NEXT, PlayOutcome, UserProject, make_user_project, play, playbook, role_task
 
 RESULTS = (
@@ -35,7 +32,7 @@ def show_variables_task(**expressions: str) -> dict[str, Any]:
 
 
 @dataclass(frozen=True)
-class RecordedPlay:
+class UserPlay:
     """A playbook, the further words of its command, and the files of the site. `{east1}` and so on in the words are addresses of nodes.
 
     Attributes:
@@ -58,7 +55,7 @@ class RecordedPlay:
         ):
             yield site
 
-    def run(self, site: UserProject, **environment: str) -> PlayOutcome:
+    def run(self, site: UserProject) -> PlayOutcome:
         """Run it. Whoever could choose prefers the first host, so the end is no matter of chance."""
         for group, deployment in (("east", site.east), ("west", site.west)):
             ports = {"second_port": deployment.nodes()[1].port, "third_port": deployment.nodes()[2].port}
@@ -67,20 +64,12 @@ class RecordedPlay:
         for name, content in self.files.items():
             site.write(name, content)
         nodes = {f"east{number}": node.address for number, node in enumerate(site.east.nodes(), 1)}
-        return [site.run(*self.plays, words=self.words.format(**nodes), **environment) for _ in range(self.runs)][-1]
+        return [site.run(*self.plays, words=self.words.format(**nodes)) for _ in range(self.runs)][-1]
 
 
-def comparable_play_outcome(site: UserProject, ended: PlayOutcome) -> dict[str, Any]:
-    """What is compared. A variable that a host cannot read has no key."""
-    found: dict[str, Any] = {"status": ended.status, "moves": ended.moves}
-    for group, deployment in (("east", site.east), ("west", site.west)):
-        found[f"master of {group}"] = f"{group}{deployment.nodes().index(deployment.master()) + 1}"
-        found[f"priorities of {group}"] = json.dumps([priority(node) for node in deployment.nodes()])
-    found |= {f"{host} goes on as": role for host, role in ended.went_on.items()}
-    for line in ended.shown("READ"):
-        pairs = re.findall(r" (\w+)=(\S*)", line)
-        found |= {f"{line.split()[0]} reads {name}": value for name, value in pairs if value != "undefined"}
-    return found
+def variables_read(ended: PlayOutcome) -> dict[str, dict[str, str]]:
+    """What `show_variables_task` has shown, by host."""
+    return {line.split()[0]: dict(re.findall(r" (\w+)=(\S*)", line)) for line in ended.shown("READ")}
 
 
 # ---- the table: every role meets the keywords of a play --------------------------------------------------------------
@@ -132,7 +121,7 @@ OTHER_ROWS = [
 ]
 
 
-def _of_the_table(role: str, keyword: str, form: str, serial: int) -> RecordedPlay:
+def _of_the_table(role: str, keyword: str, form: str, serial: int) -> UserPlay:
     """A role on the first two hosts of east, and with the keyword `two` of west, too."""
     # A check that passes would not show that it has run.
     is_shut = role not in MOVING or keyword in ("ignore_errors", "rescue")
@@ -158,17 +147,17 @@ def _of_the_table(role: str, keyword: str, form: str, serial: int) -> RecordedPl
     made |= {"tasks": [call, show_variables_task(), {**NEXT, "tags": ["patch"]}]}
     if form == "roles":
         made |= {"roles": [{"role": f"redis_ha.sentinel.{role}", **keywords}], "tasks": made["tasks"][1:]}
-    return RecordedPlay([made], "--tags patch" if keyword == "tags" else "", files)
+    return UserPlay([made], "--tags patch" if keyword == "tags" else "", files)
 
 
 TABLE = {f"{row[0]} with {row[1]}": _of_the_table(*row) for row in (*PATCHING_ROWS, *OTHER_ROWS)}
 
 # ---- further plays of users ------------------------------------------------------------------------------------------
 
-_ROLES = (*OPTIONS, "fleet", "rolling", "report")
+ROLES = (*OPTIONS, "fleet", "rolling", "report")
 _WEB = {
     "web": {
-        "web": {"hosts": dict.fromkeys(("web1", *_ROLES, "by_roles", "by_include")), "vars": {"ask_role": "echo none"}}
+        "web": {"hosts": dict.fromkeys(("web1", *ROLES, "by_roles", "by_include")), "vars": {"ask_role": "echo none"}}
     }
 }
 _SENTINELS_FOR_ALL = {"group_vars/web": {"redis_ha_sentinels": "{{ hostvars.east1.own_sentinel }}"}, **_WEB}
@@ -205,10 +194,10 @@ _FAILOVER = role_task("failover")
 _IS_MASTER = "lookup('redis_ha.sentinel.master', 'mymaster', sentinels=redis_ha_sentinels, result='parts').host == redis_ha_address"
 
 
-def _after_a_hook(expression: str) -> RecordedPlay:
+def _after_a_hook(expression: str) -> UserPlay:
     hook = {"hook.yml": [{"set_fact": {"seen": f"{{{{ {expression} }}}}"}}]}
     later = play(show_variables_task(seen="seen | default('undefined')"), hosts="west")
-    return RecordedPlay([playbook("failover"), later], "--limit west", {**_LENT, **hook})
+    return UserPlay([playbook("failover"), later], "--limit west", {**_LENT, **hook})
 
 
 def _rolling(*tasks: dict[str, Any], **variables: Any) -> dict[str, Any]:
@@ -236,9 +225,9 @@ _FOR_THE_SECOND_HOST = [
 ]
 
 FURTHER = {
-    "skipped roles": RecordedPlay(
+    "skipped roles": UserPlay(
         [
-            *(play(role_task(role, when=False), show_variables_task(), hosts=role) for role in _ROLES),
+            *(play(role_task(role, when=False), show_variables_task(), hosts=role) for role in ROLES),
             play(
                 show_variables_task(), hosts="by_roles", roles=[{"role": "redis_ha.sentinel.failover", "when": False}]
             ),
@@ -247,16 +236,16 @@ FURTHER = {
         "-i web",
         {**_WEB, "group_vars/web": {"redis_ha_master_name": "mymaster"}},
     ),
-    "a role skipped after its run": RecordedPlay(
+    "a role skipped after its run": UserPlay(
         [play(_FAILOVER, role_task("failover", when=False), show_variables_task(), hosts="east2")]
     ),
-    "a skipped playbook": RecordedPlay(
+    "a skipped playbook": UserPlay(
         [
             {**playbook("failover"), "when": False},
             play(show_variables_task(), hosts="localhost", vars={"ask_role": "echo none"}),
         ]
     ),
-    "hooks": RecordedPlay(
+    "hooks": UserPlay(
         [
             play(
                 {"set_fact": {"stage": "idle", "own": "{{ inventory_hostname }}"}},
@@ -266,7 +255,7 @@ FURTHER = {
         ],
         files=_HOOKS,
     ),
-    "a target from the last result": RecordedPlay(
+    "a target from the last result": UserPlay(
         [
             play(
                 _FAILOVER,
@@ -280,17 +269,17 @@ FURTHER = {
             )
         ]
     ),
-    "a check beside a web host": RecordedPlay(
+    "a check beside a web host": UserPlay(
         [play(_UNVALIDATED_PRECHECK, show_variables_task(), hosts="east1,east2,web1")], "-i web", _SENTINELS_FOR_ALL
     ),
-    "a move beside a web host": RecordedPlay(
+    "a move beside a web host": UserPlay(
         [play(_FAILOVER, show_variables_task(), hosts="east2,web1", vars=OPTIONS["failover"])],
         "-i web",
         _SENTINELS_FOR_ALL,
     ),
     "a default for a variable of localhost": _after_a_hook("token | default('none')"),
     "a key beside an undefined one of localhost": _after_a_hook("pager.url | default('none')"),
-    "a cordon that is saved later": RecordedPlay(
+    "a cordon that is saved later": UserPlay(
         [
             play(
                 *(
@@ -303,7 +292,7 @@ FURTHER = {
             )
         ]
     ),
-    "a free strategy and a deployment for each host": RecordedPlay(
+    "a free strategy and a deployment for each host": UserPlay(
         [
             play(
                 _FAILOVER,
@@ -314,7 +303,7 @@ FURTHER = {
             )
         ]
     ),
-    "a free strategy and one host that meets the condition": RecordedPlay(
+    "a free strategy and one host that meets the condition": UserPlay(
         [
             play(
                 role_task("failover", "include_role", when="inventory_hostname == 'east2'"),
@@ -324,37 +313,35 @@ FURTHER = {
             )
         ]
     ),
-    "a time limit of one host": RecordedPlay(
+    "a time limit of one host": UserPlay(
         [play(_FAILOVER, show_variables_task())], files={"host_vars/east2": {"postcheck_timeout": 600}}
     ),
-    "other options of one host": RecordedPlay(
+    "other options of one host": UserPlay(
         [play(_FAILOVER, show_variables_task())],
         files={
             "host_vars/east1": {"failover_target": "east3"},
             "host_vars/east2": {"failover_disconnect_clients": "late"},
         },
     ),
-    "the play's own expected_master": RecordedPlay(
+    "the play's own expected_master": UserPlay(
         [play(_ASSERT, _FAILOVER, show_variables_task())], "-e expected_master={east2}"
     ),
-    "the play's own expected_master, host by host": RecordedPlay(
+    "the play's own expected_master, host by host": UserPlay(
         [play(_ASSERT, _FAILOVER, show_variables_task(), hosts="east2,east3", serial=1, vars=OPTIONS["failover"])],
         "-e expected_master=east2",
     ),
-    "an expected_master that is not": RecordedPlay(
-        [play(_FAILOVER, show_variables_task())], "-e expected_master={east3}"
-    ),
-    "the play's own avoid and not_after": RecordedPlay(
+    "an expected_master that is not": UserPlay([play(_FAILOVER, show_variables_task())], "-e expected_master={east3}"),
+    "the play's own avoid and not_after": UserPlay(
         [play(_FAILOVER, show_variables_task())], "-e avoid=east2 -e not_after=2999-01-01T00:00:00Z"
     ),
-    "a start at a task under a limit": RecordedPlay(
+    "a start at a task under a limit": UserPlay(
         [playbook("failover"), play(show_variables_task(), hosts="west")],
         "--limit west --start-at-task 'Check the variables'",
     ),
-    "a condition on the master": RecordedPlay(
+    "a condition on the master": UserPlay(
         [play(role_task("failover", when=_IS_MASTER), show_variables_task(), hosts="east2")]
     ),
-    "a loss in module_defaults": RecordedPlay(
+    "a loss in module_defaults": UserPlay(
         [
             play(
                 _FAILOVER,
@@ -363,10 +350,7 @@ FURTHER = {
             )
         ]
     ),
-}
-
-SINCE_1_2 = {
-    "a maintenance of a machine with two names and two addresses": RecordedPlay(
+    "a maintenance of a machine with two names and two addresses": UserPlay(
         [playbook("rolling_maintenance")],
         "-i web",
         {
@@ -379,13 +363,13 @@ SINCE_1_2 = {
         },
         east=deployments.sentinel_on_a_second_address,
     ),
-    "a maintenance resumed at a replica that was always too small": RecordedPlay(
+    "a maintenance resumed at a replica that was always too small": UserPlay(
         [playbook("rolling_maintenance")],
         files=_rolling(_FAILS_ONCE, NEXT, rolling_hosts="east"),
         east=deployments.replica_with_small_maxmemory,
         runs=2,
     ),
-    "a fact for all hosts but one": RecordedPlay(
+    "a fact for all hosts but one": UserPlay(
         [
             play(
                 role_task("failover", "include_role", when="inventory_hostname != 'west1'"),
@@ -396,7 +380,7 @@ SINCE_1_2 = {
         ],
         files={"hook.yml": _FOR_THE_SECOND_HOST},
     ),
-    "a lifted cordon that could not be saved": RecordedPlay(
+    "a lifted cordon that could not be saved": UserPlay(
         [
             play(
                 _module("cordon", "cordoned", hosts=LEAVE),
@@ -411,7 +395,7 @@ SINCE_1_2 = {
         ],
         east=deployments.nodes_with_unwritable_config,
     ),
-    "the status of a master that is monitored by name": RecordedPlay(
+    "the status of a master that is monitored by name": UserPlay(
         [
             play(
                 _module("status_info", "seen", fail_on="warning"),
@@ -422,7 +406,6 @@ SINCE_1_2 = {
         east=deployments.monitored_by_name,
     ),
 }
-"""Plays that are recorded of 1.2.0 and later releases."""
 
 _IS_MASTER_OF_EACH = {
     "set_fact": {"is_master": "{{ hostvars[item].redis_ha_address == failover_result.new_master.host }}"},
@@ -432,15 +415,15 @@ _IS_MASTER_OF_EACH = {
 }
 
 
-def _on_a_shared_machine(**variables: Any) -> RecordedPlay:
+def _on_a_shared_machine(**variables: Any) -> UserPlay:
     """A maintenance of the master's host. The only replica that can be promoted has the same ansible_host."""
     shared = {f"host_vars/{host}": {"ansible_host": deployments.SECOND_ADDRESS} for host in ("east1", "east2")}
     files = {**_rolling(NEXT, rolling_hosts="east1", **variables), **shared}
-    return RecordedPlay([playbook("rolling_maintenance")], files=files, east=deployments.third_node_never_promoted)
+    return UserPlay([playbook("rolling_maintenance")], files=files, east=deployments.third_node_never_promoted)
 
 
-SINCE_1_3 = {
-    "a boolean for each host, there and back": RecordedPlay(
+FURTHER |= {
+    "a boolean for each host, there and back": UserPlay(
         [
             play(
                 *(
@@ -455,12 +438,12 @@ SINCE_1_3 = {
         files={"hook.yml": [_IS_MASTER_OF_EACH]},
         east=deployments.third_node_never_promoted,
     ),
-    "a maintenance of a replica that always rewrites": RecordedPlay(
+    "a maintenance of a replica that always rewrites": UserPlay(
         [playbook("rolling_maintenance")],
         files=_rolling(NEXT, rolling_hosts="east2", rolling_timeout=30, rolling_poll_interval=3),
         east=deployments.replica_that_always_rewrites,
     ),
-    "a routine rewrite in the master's zone": RecordedPlay(
+    "a routine rewrite in the master's zone": UserPlay(
         [play(_module("failover", "moved", master_name="mymaster"), hosts="east2")],
         east=deployments.rewrite_in_the_masters_zone,
     ),
@@ -469,22 +452,21 @@ SINCE_1_3 = {
     ),
     "own tasks on a shared machine": _on_a_shared_machine(),
 }
-"""Plays that are recorded of 1.3.0 and later releases."""
 
 
 def _fact_for(host: str, **facts: Any) -> dict[str, Any]:
     return {"set_fact": facts, "delegate_to": host, "delegate_facts": True}
 
 
-def _facts_after_a_hook(earlier: Mapping[str, Any], files: Mapping[str, Any], *new: str) -> RecordedPlay:
+def _facts_after_a_hook(earlier: Mapping[str, Any], files: Mapping[str, Any], *new: str) -> UserPlay:
     """A switchover on three hosts that have some earlier facts. It shows those, and the new ones."""
     shown = show_variables_task(**{name: name for name in (*earlier, *new)})
     tasks = ({"set_fact": earlier}, _FAILOVER, shown)
-    return RecordedPlay([play(*tasks, hosts="east", vars={"failover_after_tasks": "hook.yml"})], files=files)
+    return UserPlay([play(*tasks, hosts="east", vars={"failover_after_tasks": "hook.yml"})], files=files)
 
 
 _ON_EAST2 = "{{ inventory_hostname == 'east2' }}"
-SINCE_1_4 = {
+FURTHER |= {
     "a new weight for all hosts but one": _facts_after_a_hook(
         {"weight": 5, "share": 5, "in_pool": _ON_EAST2},
         {
@@ -521,16 +503,3 @@ SINCE_1_4 = {
         },
     ),
 }
-"""Plays that are recorded of 1.4.0 and later releases."""
-FURTHER |= SINCE_1_2 | SINCE_1_3 | SINCE_1_4
-
-CASES = {**TABLE, **FURTHER}
-
-
-def recorded_play_names(release: str) -> list[str]:
-    """The names of the plays that are recorded of a release."""
-    since = {"1.2.0": SINCE_1_2, "1.3.0": SINCE_1_3, "1.4.0": SINCE_1_4}
-    later = {
-        name for first, plays in since.items() if RELEASES.index(release) < RELEASES.index(first) for name in plays
-    }
-    return [name for name in CASES if name not in later]

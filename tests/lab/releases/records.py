@@ -1,7 +1,11 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is kept of each release in tests/releases, and how its examples are run. tools/surface.py and tools/record.py write these files."""
+"""What tests/releases keeps, and how the examples of the last release are run.
+
+Its files have the last release's names and examples. Its folders have samples of what releases stored, each under the
+first release that wrote such a file. tools/surface.py and tools/record.py write them all.
+"""
 
 from __future__ import annotations
 
@@ -12,27 +16,12 @@ from pathlib import Path
 from typing import Any
 
 from lab.checkout import CHECKOUT
-from lab.releases.patches import apply_patch, make_patch
 from lab.runners.manual_pages import replace_example_addresses
 from lab.runners.playbooks import PlaybookRun, Workspace
 from lab.servers.deployment import Deployment
 
 FOLDER = CHECKOUT / "tests" / "releases"
-COMMITS = {
-    # These four were all numbered 0.1.0, so they go by their commits.
-    **{commit: commit for commit in ("46150c5", "1d81442", "c226b7fd", "4227e575")},
-    "1.0.0": "5c3b63b9",
-    "1.1.0": "e5a2ab79",
-    "1.2.0": "aa357a02",
-    "1.3.0": "3b89ef53",
-    "1.4.0": "da0a2daa",
-    "1.5.0": "0eb2d6d1",
-    "1.6.0": "7aa17394",
-    "1.7.0": "d0559b6e",
-}
-"""The commit or tag of each release, oldest first."""
-RELEASES = tuple(COMMITS)
-LAST_RELEASE = RELEASES[-1]
+LAST_RELEASE, LAST_COMMIT = "1.8.0", "c0bacd2d"
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 """Where the servers for the examples are."""
 COLLECTION = "redis_ha.sentinel."
@@ -64,23 +53,14 @@ def read_recorded_file(release: str, name: str) -> str:
     return (FOLDER / release / name).read_text()
 
 
-def read_public_names(release: str, file: str) -> set[str]:
-    """Read the names of one release from surface.txt or results.txt.
-
-    These files list each name once, in sections. A heading such as `[1.1.0 1.2.0]` says which releases have them.
-    """
-    sections = (section.splitlines() for section in (FOLDER / file).read_text().split("\n\n") if section)
-    return {name for heading, *lines in sections if release in heading.strip("[]").split() for name in lines}
+def read_public_names(file: str) -> set[str]:
+    """The last release's names in surface.txt or results.txt."""
+    return set((FOLDER / file).read_text().splitlines())
 
 
-def store_public_names(release: str, file: str, found: Iterable[str]) -> None:
-    """Replace the names of one release in surface.txt or results.txt."""
-    by_release = {other: read_public_names(other, file) for other in RELEASES} | {release: set(found)}
-    sections: dict[str, str] = {}
-    for name in sorted(set().union(*by_release.values())):
-        heading = " ".join(other for other in RELEASES if name in by_release[other])
-        sections[heading] = f"{sections.get(heading, '')}{name}\n"
-    (FOLDER / file).write_text("\n".join(f"[{heading}]\n{lines}" for heading, lines in sections.items()))
+def store_public_names(file: str, found: Iterable[str]) -> None:
+    """Replace surface.txt or results.txt."""
+    (FOLDER / file).write_text("".join(f"{name}\n" for name in sorted(found)))
 
 
 def render_applied_config(tree: Path, workspace: Workspace) -> str:
@@ -98,43 +78,14 @@ def render_applied_config(tree: Path, workspace: Workspace) -> str:
 
 def releases_with_file(name: str) -> list[str]:
     """The releases of which a file of this name is kept."""
-    return [release for release in RELEASES if (FOLDER / release / name).exists()]
+    found = sorted(path.parent.name for path in FOLDER.glob(f"*/{name}"))
+    assert found, f"no sample of {name} is kept"
+    return found
 
 
-def releases_with_distinct_file(name: str) -> list[str]:
-    """One release for each content of a file, so that releases which have stored the same share a test."""
-    return list({read_recorded_file(release, name): release for release in releases_with_file(name)}.values())
-
-
-def read_patched_file(name: str) -> dict[str, dict[str, Any]]:
-    """The whole data of plays.json or examples.json, by release. Each file is a patch for the data of the release before."""
-    by_release = {}
-    data: dict[str, Any] = {}
-    for release in releases_with_file(name):
-        data = by_release[release] = apply_patch(data, json.loads(read_recorded_file(release, name)))
-    return by_release
-
-
-def store_patched_file(release: str, name: str, data: dict[str, Any]) -> None:
-    """Replace the data of one release in plays.json or examples.json.
-
-    The patch of the next release is rewritten too. Otherwise that release would inherit an outcome that it never had.
-    """
-    by_release = read_patched_file(name) | {release: data}
-    patches = {}
-    earlier: dict[str, Any] = {}
-    for other in (other for other in RELEASES if other in by_release):
-        patches[other] = make_patch(earlier, by_release[other])
-        earlier = apply_patch(earlier, patches[other])
-    for other, patch in patches.items():
-        (FOLDER / other / name).write_text(json.dumps(patch, indent=1) + "\n")
-
-
-def documented_examples(release: str) -> dict[str, Any]:
-    """The examples of a release: `modules`, `plays` and `commands`."""
-    found = read_patched_file("examples.json")[release]
-    # A patch keeps no order of keys, and the examples run in this one.
-    return {**found, "modules": dict(sorted(found["modules"].items()))}
+def documented_examples() -> dict[str, Any]:
+    """The examples of the last release: `modules`, `plays` and `commands`."""
+    return json.loads((FOLDER / "examples.json").read_text())
 
 
 def _play(tasks: Sequence[Mapping[str, Any]], hosts: str = "localhost") -> dict[str, Any]:
@@ -155,8 +106,8 @@ def _prepared(task: Mapping[str, Any]) -> list[Mapping[str, Any]]:
     return [task, SETTLE] if "vars" in task else [LEAD_BACK, SETTLE, task, SETTLE]
 
 
-def _plays_of(release: str) -> Iterator[dict[str, Any]]:
-    found = documented_examples(release)
+def _example_plays() -> Iterator[dict[str, Any]]:
+    found = documented_examples()
     for tasks in found["modules"].values():
         steps = [step for task in tasks for step in _prepared(task)]
         # No master can be led back to a host that the first example has cordoned.
@@ -179,16 +130,14 @@ def inventory_for_examples(workspace: Workspace) -> str:
 
 
 def run_examples(
-    releases: Sequence[str], deployment: Deployment, workspace: Workspace, environment: Mapping[str, str] | None = None
+    deployment: Deployment, workspace: Workspace, environment: Mapping[str, str] | None = None
 ) -> PlaybookRun:
-    """Run the examples of modules and roles in one playbook, each once. Only addresses, names of masters and a folder are replaced."""
+    """Run the examples of modules and roles in one playbook. Only addresses, names of masters and a folder are replaced."""
     folder = workspace.folder / "examples"
     folder.mkdir()
     for name in OWN_TASKS:
         (folder / name).write_text(json.dumps([{"ansible.builtin.debug": {"msg": name}}]))
-    texts = (json.dumps(play) for release in releases for play in _plays_of(release))
-    # A release that only rewords the names of its tasks has no new example.
-    plays = {re.sub(r'"name": "[A-Z][^"]*"', "", text): text for text in texts}.values()
+    plays = [json.dumps(play) for play in _example_plays()]
     # What one example registers would beat the `vars` of a later one's task.
     in_order = sorted(plays, key=lambda text: '"vars": {"moved"' not in text)
     text = f"[{', '.join(in_order)}]".replace("/var/lib/changes", str(folder))
