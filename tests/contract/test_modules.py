@@ -101,7 +101,7 @@ def argument_spec(monkeypatch: pytest.MonkeyPatch) -> Any:
             found.update(arguments)
             raise _CapturedError
 
-        monkeypatch.setattr(_module, "AnsibleModule", stand_in)
+        monkeypatch.setattr(_module, "_Module", stand_in)
         with pytest.raises(_CapturedError):
             module(name).main()
         return found

@@ -53,6 +53,16 @@ class _Fallback:
         return env_fallback(*names)
 
 
+class _Module(AnsibleModule):
+    """Does not repeat options that Ansible has refused, since an unknown one, such as ``password``, may be a secret."""
+
+    are_options_valid = False
+
+    def fail_json(self, *args: Any, **kwargs: Any) -> None:
+        """End the module with a failure. Without an ``invocation`` of ours, Ansible would return all options."""
+        super().fail_json(*args, **(kwargs if self.are_options_valid else {**kwargs, "invocation": {}}))
+
+
 def run_module(
     own_options: dict[str, dict[str, Any]],
     run: Run,
@@ -69,7 +79,7 @@ def run_module(
     """
     answer = answer or Answer()
     sentinels = _Fallback()
-    module = AnsibleModule(
+    module = _Module(
         argument_spec={
             **CONNECTION,
             "sentinels": sentinels.in_spec(CONNECTION["sentinels"]),
@@ -79,6 +89,7 @@ def run_module(
         supports_check_mode=True,
         **CONNECTION_CONSTRAINTS,
     )
+    module.are_options_valid = True
     _hide_pasted_passwords(module)
     base: dict[str, Any] = {"changed": False, **(result_on_error or {})}
     wanted = redis_py_to_install()

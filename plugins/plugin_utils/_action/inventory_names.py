@@ -20,6 +20,7 @@ from ansible import context
 from ...module_utils._ansible import argspec
 from ...module_utils._ansible.connection_options import OPTIONS
 from ...module_utils._input.inventory_names import INVENTORY_VARIABLE, entries_in, is_address
+from ...module_utils._input.secrets import MASK
 from .._common.spelling import misspelt_host
 from .._guard.inventory import Inventory
 from .._guard.warnings import option_meant_by
@@ -35,6 +36,9 @@ class NamingAction(DelegatingAction):
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Resolve the inventory hosts and groups named in the options, and pass them in the module's environment."""
+        # When an ad-hoc task fails, ansible-core 2.19 and later quote it from here, with any password in its options.
+        if "args" in (typed := self._task.get_ds() or {}):
+            typed["args"] = MASK
         self._export_names(task_vars or {})
         if task_vars and context.CLIARGS.get("module_name", "") == self._task.action:
             self._warn_of_options_outside_args(task_vars)
