@@ -4,13 +4,6 @@
 ---
 requires_ansible: ">=2.16.0"
 
-plugin_routing:
-  modules:
-    # A deprecated name. It has no key "deprecation", which would need a date of removal.
-    # This alias has no action plugin, so it also works with async.
-    health_info:
-      redirect: redis_ha.sentinel.health_check
-
 action_groups:
   all:
     - cordon

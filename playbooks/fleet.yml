@@ -56,7 +56,6 @@
     failover_confirm: "{{ lookup('redis_ha.sentinel.variable', 'failover_confirm') }}" # -e confirm
     failover_history_file: "{{ lookup('redis_ha.sentinel.variable', 'failover_history_file') }}" # -e history_file
     failover_save_roles: "{{ lookup('redis_ha.sentinel.variable', 'failover_save_roles') }}" # -e save_roles
-    failover_align: "{{ lookup('redis_ha.sentinel.variable', 'failover_align') }}" # -e align
     drain_avoid: "{{ lookup('redis_ha.sentinel.variable', 'drain_avoid') }}" # -e avoid
     drain_prefer: "{{ lookup('redis_ha.sentinel.variable', 'drain_prefer') }}" # -e prefer
     drain_accept_loss: "{{ lookup('redis_ha.sentinel.variable', 'drain_accept_loss') }}" # -e accept_loss

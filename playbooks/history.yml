@@ -48,7 +48,6 @@
     failover_confirm: "{{ lookup('redis_ha.sentinel.variable', 'failover_confirm') }}" # -e confirm
     failover_history_file: "{{ lookup('redis_ha.sentinel.variable', 'failover_history_file') }}" # -e history_file
     failover_save_roles: "{{ lookup('redis_ha.sentinel.variable', 'failover_save_roles') }}" # -e save_roles
-    failover_align: "{{ lookup('redis_ha.sentinel.variable', 'failover_align') }}" # -e align
     # END generated
   tasks:
     - name: Read the inventory

@@ -74,11 +74,6 @@ options:
     type: bool
     default: false
     version_added: 1.1.0
-  align:
-    description:
-      - Deprecated, with no date of removal. It has no effect, and is accepted so that tasks which set it keep working.
-    type: bool
-    default: true
 notes:
   - Without O(target), the module skips replicas that are cordoned (see M(redis_ha.sentinel.cordon)), lack data, or
     differ from the master in a way that would break applications. While the master is up, it also skips those that
@@ -368,8 +363,7 @@ ended_at:
 phases_ms:
   description:
     - Milliseconds spent in each step, by the name of the step, as in RV(phase).
-    - "C(agree) and C(steer) are always present, and are 0 if the step was not needed. Three deprecated keys are also
-      always present, with no date of removal: C(align) and C(await_tick) are 0, and C(release) equals C(disconnect)."
+    - C(agree) and C(steer) are always present, and are 0 if the step was not needed.
   returned: always
   type: dict
   sample: {discover: 31.0, fence: 0.9}
@@ -390,11 +384,6 @@ timeline:
       type: str
     step:
       description: The step that the run was in, as in RV(phase).
-      type: str
-    what:
-      description:
-        - The step that begins, what the module did, or the event of a Sentinel.
-        - Deprecated, with no date of removal. Use RV(timeline[].kind) and RV(timeline[].step), which tell these apart.
       type: str
     subject:
       description: The server concerned, as C(host:port). Empty if none.

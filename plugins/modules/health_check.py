@@ -18,8 +18,6 @@ description:
   - The checks are described in docs/reference/checks.md.
   - Changes no role, setting or key. Some commands are tested in a transaction that is discarded, and C(PFCOUNT) is run
     on a nonexistent key.
-  - The former name C(health_info) is deprecated, with no date of removal. It is still the way to run this module with
-    C(async).
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -28,8 +26,8 @@ extends_documentation_fragment:
   - redis_ha.sentinel.brief
 attributes:
   async:
-    description: Whether the task can run in the background.
-    support: none
+    description: Can run in the background.
+    support: full
   check_mode:
     description: Changes nothing. In check mode no file is written, even with O(check_config_writable).
     support: full

@@ -247,7 +247,7 @@ def calls(path: Path) -> list[tuple[str, dict[str, Any]]]:
 
 def test_failover_drain_and_check_roles_forward_module_options() -> None:
     passed = {name: set(options) for name, options in calls(ROOT / "roles/failover/tasks/redis_ha_move.yml")}
-    assert passed == {"failover": set(FAILOVER) - {"align", *MOVE}}, "align has no effect"
+    assert passed == {"failover": set(FAILOVER) - set(MOVE)}
     passed = {name: set(options) for name, options in calls(ROOT / "roles/drain/tasks/module.yml")}
     assert passed == {"drain": set(DRAIN) - set(MOVE)}
     passed = {name: set(options) for name, options in calls(ROOT / "roles/precheck/tasks/check.yml")}

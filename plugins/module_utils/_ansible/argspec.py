@@ -20,7 +20,6 @@ FAILOVER: dict[str, dict[str, Any]] = {
     "target": {"type": "str"},
     "avoid": {"type": "list", "elements": "str", "default": []},
     "expected_master": {"type": "str"},
-    "align": {"type": "bool", "default": True},
     "save_roles": {"type": "bool", "default": False},
     **MOVE,
 }

@@ -177,3 +177,6 @@ UNUSUAL_STEPS = (RAISE_PRIORITY, RESTORE_PRIORITIES, REFUSE_WRITES)
 
 REPORTED_WAIT = "wait"
 """The step in which ``recover`` says by itself why it waits and for how long, so that no "still running" is needed."""
+
+ALWAYS_TIMED = (AGREE.name, STEER.name)
+"""The steps that ``phases_ms`` has even if they did not run, then with 0."""

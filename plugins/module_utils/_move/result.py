@@ -8,21 +8,39 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
 from .._model.command_line import Remedy
 from .._model.errors import FailoverError
-from .._model.former_keys import agree_ms, with_former_steps, with_what
 from .._model.notes import IF_LOADMODULE, PAUSED_TWICE, UNWRITABLE_REMEDY
 from .._model.outcome import Outcome
+from .._model.steps import ALWAYS_TIMED
 from .._model.text_enum import text_or_none
 from .._plan.plan import Action
 from .record import Record
 
 NAME_WHAT_IS_LEFT = ("left_to_do", "master_elsewhere", "new_master_unseen")
 """Errors whose message names everything that is left to do. With any other error, the notes name it."""
+
+
+def _agree_ms(timeline: Sequence[Mapping[str, Any]]) -> float | None:
+    """Return the milliseconds from the promotion until every Sentinel reported the new master.
+
+    ``None`` if the run did not see that.
+
+    If an earlier run had promoted, the time counts from the step in which this run began to tell or ask the Sentinels.
+    """
+    since_ms: float | None = None
+    took_ms = None
+    for entry in timeline:
+        begins = entry["kind"] == "step_begins" and entry["step"] in ("announce", "agree")
+        if entry["kind"] == "promoted" or (begins and since_ms is None):
+            since_ms, took_ms = entry["at_ms"], None
+        elif entry["kind"] == "agreed" and took_ms is None:
+            took_ms = 0.0 if since_ms is None else round(entry["at_ms"] - since_ms, 1)
+    return took_ms
 
 
 def result_of(record: Record, timeline: list[dict[str, Any]], outcome: Outcome, changed: bool) -> dict[str, Any]:
@@ -47,12 +65,12 @@ def result_of(record: Record, timeline: list[dict[str, Any]], outcome: Outcome, 
         "lossless": lossless,
         "lossless_reason": lossless_reason,
         "write_gap_ms": record.write_gap_ms,
-        "agree_ms": agree_ms(timeline),
+        "agree_ms": _agree_ms(timeline),
         "started_at": record.started_at,
         "fenced_at": record.fenced_at,
         "ended_at": record.ended_at,
-        "phases_ms": with_former_steps(record.steps_ms),
-        "timeline": with_what(timeline),
+        "phases_ms": record.steps_ms | {step: record.steps_ms.get(step, 0.0) for step in ALWAYS_TIMED},
+        "timeline": timeline,
         "replicas": record.replicas,
         "clients": [group.as_result() for group in record.clients],
         "server_versions": record.server_versions,

@@ -96,7 +96,7 @@ ROLES = {
     "precheck": Role(),
     "failover": Role(
         _CHECKED,
-        ("target", "expected_master", *_TARGET_CHOICE_OPTIONS, *_MOVE_SHORT_NAMES, "save_roles", "align"),
+        ("target", "expected_master", *_TARGET_CHOICE_OPTIONS, *_MOVE_SHORT_NAMES, "save_roles"),
         move=_move_option_names(),
     ),
     "postcheck": Role(),

@@ -13,7 +13,7 @@ from typing import Any
 
 from .._common.text import listed
 
-NOT_OF_THE_REQUEST = ("_tasks", "set_stats", "history_file", "align")
+NOT_OF_THE_REQUEST = ("_tasks", "set_stats", "history_file")
 """The endings of options that do not change what is done to the servers."""
 
 

@@ -14,9 +14,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from ...module_utils._model.entry_kinds import EntryKind
-from ...module_utils._model.former_keys import is_only_former
 from ...module_utils._model.outcome import Outcome
 from ...module_utils._model.replies import Event, parse_event
+from ...module_utils._model.steps import ALWAYS_TIMED
 from .._common.results import unless_skipped
 from .._common.text import clean, escaped
 from .._records.health import Health
@@ -128,11 +128,11 @@ class ParsedRun(Switchover):
 
     @property
     def phases(self) -> list[tuple[str, float]]:
-        """Return each step with its duration in milliseconds, without the names that only earlier releases used."""
+        """Return each step that has run, with its duration in milliseconds."""
         return [
             (name, spent_ms)
             for name, spent_ms in self.phases_ms.items()
-            if spent_ms is not None and not is_only_former(name, self.phases_ms)
+            if spent_ms is not None and (spent_ms or name not in ALWAYS_TIMED)
         ]
 
     @property

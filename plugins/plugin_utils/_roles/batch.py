@@ -29,7 +29,7 @@ _WHERE_TO_ACT = ("_target", "_targets", "_expected_master", "_old", "_new", "_ho
 _NARROWING = ("_master_names", "_ports", "_state")
 """Options that limit or reverse a run. The leader's value could leave masters on other hosts, or uncordon them."""
 _JOINED = (*JOINED_OPTIONS, "not_after", *_TIME_LIMITS)
-_OF_NO_CONSEQUENCE = ("report", "set_stats", "history_file", "align")
+_OF_NO_CONSEQUENCE = ("report", "set_stats", "history_file")
 _RISKS = {"accept_loss": True, "strategy": "plain", "keep_diverged": False, "allowed": True, "plan_only": False}
 """Values that may cost data. The first host cannot choose them for the others."""
 _LOGIN_ERRORS = ("sentinel_auth", "sentinel_tls", "sentinel_not_permitted")

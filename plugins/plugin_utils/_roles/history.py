@@ -9,7 +9,6 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
@@ -22,7 +21,6 @@ _SUMMARY = (
     *("changed", "outcome", "error", "remedy", "strategy", "lossless", "write_gap_ms", "started_at", "way_back"),
     *("agree_ms", "old_master", "new_master"),
 )
-_LOSSLESS = {"true": True, "yes": True, "false": False, "no": False}
 
 
 @dataclass
@@ -74,8 +72,7 @@ def record(move: Move, author: Author, report_files: Mapping[str, str], now: str
 def read_history(text: str) -> History:
     """Parse a history file. Damaged lines and unsupported formats are reported in the result, not raised."""
     found = History()
-    # Files that were joined may each have brought a byte order mark.
-    for number, line in enumerate(re.split(r"\r\n|\r|\n", text.replace("\ufeff", "")), 1):
+    for number, line in enumerate(text.split("\n"), 1):
         moves, is_whole = _records(line)
         if not is_whole:
             found.damage.append(f"line {number} is truncated, or not a record of a switchover")
@@ -85,7 +82,7 @@ def read_history(text: str) -> History:
             except FormatError as error:
                 found.refusals.append(f"line {number} {error}")
             else:
-                found.moves.append(_restore_types(move))
+                found.moves.append(move)
     return found
 
 
@@ -112,23 +109,8 @@ def _first_record(text: str) -> tuple[dict[str, Any], int]:
         found, length = json.JSONDecoder().raw_decode(text)
     except (ValueError, RecursionError):
         return {}, 0
-    move = {key.strip().lower(): value for key, value in found.items()} if isinstance(found, dict) else {}
     # A later format may have other keys.
-    return (move, length) if "outcome" in move or "format" in move else ({}, 0)
-
-
-def _restore_types(move: Mapping[str, Any]) -> dict[str, Any]:
-    """Restore the numbers, booleans and nulls of a history record that another program has turned into strings.
-
-    Unrecognized values are kept.
-    """
-    typed = {key: value.strip() or None if isinstance(value, str) else value for key, value in move.items()}
-    gap_ms, lossless = typed.get("write_gap_ms"), typed.get("lossless")
-    if isinstance(gap_ms, str) and re.fullmatch(r"\d+(\.\d+)?", gap_ms):
-        typed["write_gap_ms"] = float(gap_ms)
-    if isinstance(lossless, str):
-        typed["lossless"] = _LOSSLESS.get(lossless.lower(), lossless)
-    return typed
+    return (found, length) if isinstance(found, dict) and found.keys() & {"outcome", "format"} else ({}, 0)
 
 
 def table(text: str, master_name: str = "", is_whole: bool = True) -> list[str]:

@@ -8,7 +8,6 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-import codecs
 import json
 import os
 import re
@@ -35,15 +34,11 @@ def read_text(given: str) -> str:
         )
     path = full_path(given)
     try:
-        with open(path, "rb") as file:
-            content = file.read()
+        return Path(path).read_text("utf-8-sig", "replace")
     except FileNotFoundError as error:
         raise ValueError(f"there is no file {path}. The first switchover with this history_file creates it.") from error
     except OSError as error:
         raise ValueError(f"{path} cannot be read: {error.strerror}. Set history_file to a readable file.") from error
-    if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-        raise ValueError(f"{path} is in UTF-16, and new records are added to it in UTF-8. Save it as UTF-8.")
-    return content.decode(errors="replace")
 
 
 def append(given: str, records: Sequence[Mapping[str, Any]]) -> None:

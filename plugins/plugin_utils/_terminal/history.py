@@ -60,4 +60,4 @@ def _row(move: Mapping[str, Any]) -> tuple[str, ...]:
         ("yes" if lossless else "NO PROOF") if isinstance(lossless, bool) else lossless,
         *(move.get(key) for key in ("by", "role", "deployment")),
     )
-    return tuple(NO_VALUE if cell is None else escaped(str(cell)) for cell in cells)
+    return tuple(NO_VALUE if cell in (None, "") else escaped(str(cell)) for cell in cells)

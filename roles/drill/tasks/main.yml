@@ -19,8 +19,3 @@
       vars:
         __redis_ha_guard: "{{ __drill_guard }}"
       register: drill_result # For a play that skips the role.
-
-- name: Give a play that skips the role a result of the pre-check
-  ansible.builtin.import_role:
-    name: redis_ha.sentinel.precheck
-    tasks_from: variables

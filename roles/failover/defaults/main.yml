@@ -9,7 +9,6 @@ failover_avoid: []
 failover_expected_master: ""
 failover_not_after: ""
 failover_save_roles: false
-failover_align: true
 failover_precheck: true
 failover_postcheck: true
 failover_report: true

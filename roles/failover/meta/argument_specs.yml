@@ -56,11 +56,6 @@ argument_specs:
         type: bool
         default: false
         version_added: "1.4.0"
-      failover_align:
-        description:
-          - Deprecated, with no date of removal. It has no effect, and is accepted so that plays which set it keep working.
-        type: bool
-        default: true
       failover_precheck:
         description:
           - Whether to run the role P(redis_ha.sentinel.precheck#role) first.

@@ -19,13 +19,3 @@
       vars:
         __redis_ha_guard: "{{ __failover_guard }}"
       register: failover_result # For a play that skips the role.
-
-- name: Give a play that skips the role a result of the pre-check
-  ansible.builtin.import_role:
-    name: redis_ha.sentinel.precheck
-    tasks_from: variables
-
-- name: Give a play that skips the role a result of the post-check
-  ansible.builtin.import_role:
-    name: redis_ha.sentinel.postcheck
-    tasks_from: variables

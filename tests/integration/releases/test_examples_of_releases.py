@@ -77,7 +77,8 @@ def test_commands_documented_only_in_last_release_still_work(
         assert deployment.master() is not deployment.nodes()[0]
 
 
-def test_health_info_supports_group_module_defaults_and_async(
+@pytest.mark.ci
+def test_health_check_replaces_health_info_with_async_and_group_defaults(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     lead_back(deployment)
@@ -87,7 +88,7 @@ def test_health_info_supports_group_module_defaults_and_async(
         "vars": {"ansible_async_dir": str(tmp_path)},
         "module_defaults": {"group/redis_ha.sentinel.all": {"sentinels": deployment.sentinel_addresses}},
         "tasks": [
-            {"name": "Look", "redis_ha.sentinel.health_info": {"master_name": "mymaster"}, "async": 300, "poll": 1}
+            {"name": "Look", "redis_ha.sentinel.health_check": {"master_name": "mymaster"}, "async": 300, "poll": 1}
         ],
     }
     (tmp_path / "look.yml").write_text(json.dumps([play]))

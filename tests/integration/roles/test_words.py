@@ -191,9 +191,9 @@ def test_fleet_fails_with_explanation_when_inventory_has_no_deployments(workspac
     assert "no host of the inventory matches deployments" in run.message
 
 
-def test_legacy_and_unrelated_variables_do_not_block_run(three_hosts, workspace):
+def test_unrelated_variables_do_not_block_run(three_hosts, workspace):
     inventory = f"{LOCAL} validate_certs=false redis_ha_enabled=true drain_max_parallel=2\n"
-    answers = given(three_hosts, align="false", report_recipient="ops", failover_precheck=False, **QUICK)
+    answers = given(three_hosts, report_recipient="ops", failover_precheck=False, **QUICK)
     run = workspace.run("failover.yml", answers, inventory=inventory, check=True)
     assert run.succeeded, run.stdout
     assert "agree_ms" in run.artifacts["redis_ha_failover"]
@@ -295,7 +295,7 @@ def test_role_tasks_use_every_option_and_do_not_bypass_validation(role):
         read |= set(re.findall(r"\w+", " ".join(re.findall(r'self\.\w*options[(\[]\s*(".*?")\s*[)\]]', steps))))
         # The filter task_files finds the hooks, as for the role failover.
         by_plugins |= {"before_tasks", "after_tasks"}
-    assert read - by_plugins == options - READ_LATE - by_plugins - {"align"}
+    assert read - by_plugins == options - READ_LATE - by_plugins
     # The actions read where and how often their modules run. A rolling maintenance also passes that on to another role.
     in_templates = READ_LATE if role == "rolling" else READ_LATE - {"delegate_to", "python_interpreter", "run_once"}
     # The action rolling_steps reads this one. tests/integration/hosts shows that it is followed.

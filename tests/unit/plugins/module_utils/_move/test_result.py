@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.former_keys import is_only_former
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.notes import IF_LOADMODULE, has_only_saved_roles
 from unit.builders import OM, R
 from unit.faults import Fault
@@ -15,22 +14,14 @@ from unit.world import World
 
 
 @pytest.mark.parametrize("promotion", ["program", "sentinel"])
-def test_result_keeps_timing_keys_of_first_release(promotion: str) -> None:
+def test_result_times_the_steps_that_ran_and_the_agreement(promotion: str) -> None:
     result = run(World(1), promotion=promotion)
-    phases_ms, at_ms = result["phases_ms"], {entry["what"]: entry["at_ms"] for entry in result["timeline"]}
-    assert (phases_ms["align"], phases_ms["await_tick"]) == (0, 0)
-    assert phases_ms["release"] == phases_ms["disconnect"] > 0
-    assert {"agree", "steer"} <= set(phases_ms)
-    assert {"fence", "demoted", "promoted", "agreed", "release", "released", "settled", "+switch-master"} <= set(at_ms)
+    taken = {entry["step"] for entry in result["timeline"] if entry["kind"] == "step_begins"}
+    assert set(result["phases_ms"]) == {*taken, "agree", "steer"}
+    assert [step for step in result["phases_ms"].keys() - taken if result["phases_ms"][step]] == []
+    at_ms = {entry["kind"]: entry["at_ms"] for entry in result["timeline"]}
     assert result["agree_ms"] == pytest.approx(at_ms["agreed"] - at_ms["promoted"], abs=0.11)
     assert result["agree_ms"] < result["write_gap_ms"]
-
-
-def test_legacy_phase_keys_are_distinguishable_from_executed_steps() -> None:
-    result = run(World(1), promotion="sentinel")
-    taken = {entry["step"] for entry in result["timeline"] if entry["kind"] == "step_begins"}
-    shown = {key for key in result["phases_ms"] if not is_only_former(key, result["phases_ms"])}
-    assert shown == {step for step in taken if step != "steer" or result["phases_ms"][step]}
 
 
 def test_agree_ms_is_none_without_switchover() -> None:

@@ -38,6 +38,7 @@ def handed(**args):
     """The environment of the module, and the warnings."""
     task = Started(health_check.ActionModule, args, lambda it: {"environment": it.environment or []})
     warnings = []
+    task.plugin._task.action = "redis_ha.sentinel.health_check"
     task.terminal.warning = warnings.append
     task.plugin._templar = SimpleNamespace(copy_with_new_env=lambda **_: SimpleNamespace(template=template))
     result = task.run(groups=GROUPS, hostvars=SimpleNamespace(raw_get=HOSTS.get))

@@ -22,7 +22,7 @@ def said(names=NO_NAMES, **options):
     ("options", "rest"),
     [
         ({}, "."),
-        ({"timeout": 120, "target": "", "not_after": "", "align": False, "redis_password": "secret"}, "."),
+        ({"timeout": 120, "target": "", "not_after": "", "redis_password": "secret"}, "."),
         ({"target": True, "accept_loss": "no", "avoid": [None, {}]}, "."),
         ({"avoid": ["redis-1"]}, " away from redis-1."),
         ({"target": "d:6379", "avoid": ["a", "b", "c"]}, " to d:6379, away from a, b and c."),
@@ -38,7 +38,7 @@ def test_request_summary_mentions_only_non_default_options(options, rest):
 
 
 def test_request_summary_has_phrase_for_every_effective_failover_option():
-    assert set(FAILOVER) - set(PHRASES) == {"master_name", "expected_master", "align"}
+    assert set(FAILOVER) - set(PHRASES) == {"master_name", "expected_master"}
 
 
 def test_request_summary_adds_inventory_names_to_addresses():

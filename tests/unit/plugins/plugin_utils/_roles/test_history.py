@@ -104,22 +104,16 @@ def test_file_without_any_history_record_is_refused(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    "text",
-    [
-        f"\ufeff{LINE}\r\n",
-        f"\r  {LINE}\t\r\r",
-        json.dumps({key.upper(): value for key, value in MOVE.items()}),
-        json.dumps({key: f" {value} " for key, value in MOVE.items()}),
-        json.dumps({**MOVE, "format": "1"}),
-    ],
+    "text", [f"\ufeff{LINE}\r\n", f"\r  {LINE}\t\r\r", json.dumps({**MOVE, "format": "1"})], ids=range(3)
 )
-def test_history_parser_tolerates_bom_whitespace_key_case_and_string_values(text: str) -> None:
-    assert table(text, "orders") == table(LINE)
+def test_history_that_an_editor_has_saved_reads_the_same(text: str, tmp_path: Path) -> None:
+    (tmp_path / "moves").write_bytes(text.encode())
+    assert history_lines(str(tmp_path / "moves"), "orders") == table(LINE)
 
 
-@pytest.mark.parametrize(("written", "shown"), [("false", "NO PROOF"), ("No", "NO PROOF"), ("perhaps", "perhaps")])
-def test_false_or_unknown_string_in_lossless_field_is_not_shown_as_yes(written: str, shown: str) -> None:
-    assert table(json.dumps({**MOVE, "lossless": written}))[1].split()[7:-1] == shown.split()
+@pytest.mark.parametrize(("written", "shown"), [("false", "false"), ("perhaps", "perhaps"), ("", "-")])
+def test_text_in_lossless_field_is_not_shown_as_yes(written: str, shown: str) -> None:
+    assert table(json.dumps({**MOVE, "lossless": written}))[1].split()[7:-1] == [shown]
 
 
 def test_control_characters_in_master_name_are_escaped() -> None:
@@ -143,7 +137,12 @@ def test_appended_history_record_always_starts_on_new_line(before: str | None, w
 
 @pytest.mark.parametrize(
     ("name", "cause"),
-    [("", "no file is named"), ("missing", "there is no file .*missing"), (".", "Is a directory"), ("wide", "UTF-16")],
+    [
+        ("", "no file is named"),
+        ("missing", "there is no file .*missing"),
+        (".", "Is a directory"),
+        ("wide", "no line is the record"),
+    ],
 )
 def test_a_file_that_cannot_be_read_is_refused_with_the_cause(
     name: str, cause: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
