@@ -16,8 +16,9 @@ from .._model.condition import Condition
 from .._model.hold import is_held_as_diverged
 from .._model.replies import Position
 from .._model.snapshot import NodeView, Snapshot
-from .._state.node_history import has_data, replication_of, write_count
-from .._state.node_state import is_loading, node_state
+from .._state.eligibility import skipped_writes
+from .._state.node_history import has_append_only_file, has_data, replication_of, write_count
+from .._state.node_state import is_above_maxmemory, is_loading, node_state
 from .evidence import Evidence
 from .members import (
     follows_itself,
@@ -243,13 +244,19 @@ def is_barred_from_promotion(snapshot: Snapshot, node: NodeView) -> bool:
     )
 
 
+def harm_of_promoting(node: NodeView) -> str:
+    """Say what promoting a replica costs although its offset is current; an empty string if nothing is known."""
+    too_large = "it is above its maxmemory, so as a master it evicts keys or refuses writes" * is_above_maxmemory(node)
+    return "" if node.is_master else skipped_writes(node) or too_large
+
+
 def _candidate_sort_key(
     snapshot: Snapshot, choice: Choice, request: RecoverRequest, ignored: Collection[Address]
 ) -> tuple[object, ...]:
     """Return the sort key of a proposed master: first those proved to have every write, then those likely to.
 
-    Ties go to the current master, then to the oldest server version, which all others can replicate from, then to the
-    lowest ``replica-priority``.
+    Ties go to the current master, then to a node whose promotion does no known harm, then to the oldest server version,
+    which all others can replicate from, then to the lowest ``replica-priority``, then to one that saves its data.
     """
     node = choice.master
     return (
@@ -264,8 +271,10 @@ def _candidate_sort_key(
         str(node.address) not in request.approved[:1],
         not node.is_master,
         not is_reported(snapshot, node),
+        bool(harm_of_promoting(node)),
         sum(other.older_than(node) for other in choice.nodes),
         original_priority(node) or 0,
+        not (has_append_only_file(node) or node.config.get("save")),
         node.address,
     )
 

@@ -24,7 +24,7 @@ from .._model.wording import joined, with_verb
 from .._state.node_state import is_loading
 from .advice import Advice
 from .announce import require_sentinel_permissions
-from .choice import Choice, RecoverRequest, evaluate_candidate
+from .choice import Choice, RecoverRequest, evaluate_candidate, harm_of_promoting
 from .comparison import comparison_lines
 from .hellos import resets_lone_sentinel
 from .members import is_linked
@@ -160,6 +160,7 @@ class _RecoverRun:
         require_reachable(snapshot, choice.master)
         require_commands(choice, job.rewrite_config)
         require_sentinel_permissions(job, snapshot, choice.master)
+        self._warn_of_choice(choice.master)
         if self._is_plan:
             return self._report_planned_recovery(choice, wait.why if wait else "")
         if wait and wait.left_s <= 0:
@@ -169,6 +170,10 @@ class _RecoverRun:
             return ""
         triage.raise_if_cancelled()
         return self._execute_recovery(Recovery(job, triage.holds, advice, choice, triage.should_stop))
+
+    def _warn_of_choice(self, master: NodeView) -> None:
+        if harm := harm_of_promoting(master):
+            self._job.note(warning(f"{master.address} is chosen although {harm}"))
 
     @property
     def _is_plan(self) -> bool:

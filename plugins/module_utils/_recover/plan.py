@@ -256,13 +256,7 @@ def _how_current(master: NodeView, outage: Outage) -> str:
     gaps += [f"may have lost its link up to {outage.missed_s} s before the old master's last answer"] * bool(
         outage.missed_s
     )
-    if gaps:
-        return f"; {master.address} {', and '.join(gaps)}"
-    assumed = (
-        f"; it is only assumed that {master.address} was current, because no reachable Sentinel knows when the old"
-        " master last answered"
-    )
-    return assumed if outage.is_assumed else ""
+    return f"; {master.address} {', and '.join(gaps)}" if gaps else ""
 
 
 def _was_clean_switchover(snapshot: Snapshot, choice: Choice) -> bool:

@@ -150,14 +150,17 @@ def link_down_s(replica: NodeView) -> int:
     return min(down_s, uptime_s) if down_s >= 0 else uptime_s
 
 
+def is_above_maxmemory(node: NodeView) -> bool:
+    """Return whether a node uses more than ``maxmemory``. A replica ignores that limit until it is promoted."""
+    limit, used, exempt = (_number(node, it) or 0 for it in ("maxmemory", "used_memory", "mem_not_counted_for_evict"))
+    return 0 < limit < used - exempt
+
+
 def is_memory_full(node: NodeView) -> bool:
     """Return whether a node is above ``maxmemory``, and has no key that its policy lets it evict."""
-    limit, used, exempt = (_number(node, it) or 0 for it in ("maxmemory", "used_memory", "mem_not_counted_for_evict"))
     policy = node.info.get("maxmemory_policy", "")
     has_expiries = any(",expires=0," not in value for value in node.info.values() if value.startswith("keys="))
-    return 0 < limit < used - exempt and (
-        policy == "noeviction" or (policy.startswith("volatile") and not has_expiries)
-    )
+    return is_above_maxmemory(node) and (policy == "noeviction" or (policy.startswith("volatile") and not has_expiries))
 
 
 def why_cannot_save(node: NodeView) -> str:

@@ -74,7 +74,6 @@ class Outage:
         missed_s: How many of the master's last seconds even the best replica may lack; 0 if none or unknown.
         missing_bytes: How far even the best replica is known to be behind; 0 if it is not.
         has_aof: Whether Sentinel last saw it with a complete append-only file; ``None`` if that is unknown.
-        is_assumed: Whether a replica counts as current only because no Sentinel can date the master's last answer.
         can_elect: Whether the Sentinels can elect a leader, at the latest when none is in TILT.
         tilt: Which Sentinels are in TILT, if that alone prevents a failover; otherwise empty.
         successors: The replicas among which Sentinel would choose; empty if it cannot fail over.
@@ -89,7 +88,6 @@ class Outage:
     missed_s: int
     missing_bytes: int
     has_aof: bool | None
-    is_assumed: bool
     can_elect: bool
     tilt: str
     successors: tuple[Address, ...]
@@ -143,7 +141,6 @@ def assess_outage(snapshot: Snapshot, survivors: Sequence[NodeView] | None = Non
         missed_s=_least_missed_s(snapshot, master, survivors) if why_stale else 0,
         missing_bytes=min((missing_bytes(snapshot, master.address, it) for it in survivors), default=0),
         has_aof=had_append_only_file(snapshot, master.address),
-        is_assumed=not why_stale and any(master_silent_ms(snapshot, master.address, it) is None for it in survivors),
         can_elect=can_elect_leader(snapshot),
         tilt=blocking_tilt(snapshot),
         successors=successors,
@@ -165,7 +162,8 @@ def _is_current(snapshot: Snapshot, master: NodeView, node: NodeView) -> bool:
     if missing_bytes(snapshot, master.address, node):
         return False
     if master_silent_ms(snapshot, master.address, node) is None:
-        return True
+        # The replica may have lost its link long before the master stopped.
+        return False
     has_had_link = own.link_up or closed_link_s(node) is not None
     return has_had_link and not missed_s(snapshot, master.address, node)
 
@@ -187,14 +185,16 @@ def _why_stale(snapshot: Snapshot, master: NodeView, nodes: Sequence[NodeView]) 
 def _why_in_doubt(snapshot: Snapshot, master: NodeView, nodes: Sequence[NodeView]) -> str:
     """Explain what the links of ``nodes`` suggest, where their offsets show no gap."""
     who = with_verb([node.address for node in nodes], "has", "have")
+    lacking = with_verb([node.address for node in nodes], "lacks", "lack")
     seconds = _least_missed_s(snapshot, master, nodes)
+    if master_silent_ms(snapshot, master.address, nodes[0]) is None and not all(map(has_had_no_link, nodes)):
+        return f"no reachable Sentinel knows when the master stopped, so it may have writes that {lacking}"
     if not seconds:
         since = " since starting" if all(map(has_had_no_link, nodes)) else ""
         return f"{who} had no link to the master{since}, so newer data may be on {master.address}"
     if any(presumed_gap_s(snapshot, master.address, node) == seconds for node in nodes):
         return f"{who} lost the link, possibly by repl-timeout, and may lack the master's last {seconds} s of writes"
     if was_last_seen_loading(snapshot, master.address):
-        lacking = with_verb([node.address for node in nodes], "lacks", "lack")
         return f"the master was last seen loading, and may have writes that {lacking}"
     return f"{who} lost the master before Sentinel did, and may lack its last {seconds} s of writes"
 

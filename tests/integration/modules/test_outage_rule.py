@@ -23,6 +23,7 @@ from lab.faults.outages import (
     cut_replication_link,
     deployment_with_default_timers,
     kill_master_and_await_failover,
+    kill_master_of_equal_replicas,
     make_split_brain,
     master_status,
     module_arguments,
@@ -226,17 +227,48 @@ def test_without_a_quorum_the_wait_for_a_dead_master_fits_into_the_timeout() -> 
         assert_fully_recovered(deployment, deployment.master(), keys)
 
 
-@pytest.mark.ci
-def test_recover_plan_says_when_replica_is_only_assumed_up_to_date() -> None:
-    with deployment_with_default_timers() as deployment:
+@pytest.mark.parametrize("decision", [pytest.param("start", marks=pytest.mark.ci), "give up"])
+def test_replicas_are_not_taken_for_current_after_all_sentinels_have_restarted(decision: str) -> None:
+    with deployment_with_default_timers(down_after_ms=300_000) as deployment:
         a, b, c = deployment.nodes()
-        write_keys(deployment, a, "key", [b, c])
-        a.kill()
+        replicated = write_keys(deployment, a, "replicated", [b, c])
+        for replica in (b, c):
+            cut_replication_link(deployment, replica, 0)
+        keys = replicated | write_keys(deployment, a, "missed")
+        a.command("SAVE")
+        a.stop()
+        for replica in (b, c):
+            replica.command("CONFIG", "SET", "masterauth", "")
         for sentinel in deployment.sentinels:
             sentinel.restart()
         wait_until_sentinels_cannot_reach_master(deployment)
-        planned = recover(deployment, check_mode=True)
-        assert (planned["outcome"], "only assumed" in planned["lossless_reason"]) == ("planned", True), planned
+        refusals = [recover(deployment, check_mode=True), recover(deployment, timeout=5)]
+        assert [(it["error"], it["held"]) for it in refusals] == [("loss_not_accepted", [])] * 2, refusals
+        advice = master_status(deployment)["state"]["remedy"]
+        start = re.search(rf"Start {a.address} with `replicaof .* in the configuration", advice)[0]
+        for text in (advice, *(it["msg"] for it in refusals)):
+            assert text.index("when the master stopped") < text.index(start) < text.index("ansible localhost"), text
+        if decision == "start":
+            start_as_advised(a, start)
+        result = run_printed_recover(advice if decision == "start" else refusals[1]["remedy"])
+        assert result["outcome"] == "switched", result
+        assert_fully_recovered(deployment, deployment.master(), keys if decision == "start" else replicated)
+
+
+@pytest.mark.parametrize("small", [1, 2])
+def test_recover_passes_over_a_replica_that_would_evict_keys_or_else_says_so(small: int) -> None:
+    with deployment_with_default_timers("redis-7.0", down_after_ms=300_000) as deployment:
+        a, *replicas = deployment.nodes()
+        keys = write_keys(deployment, a, "key", replicas)
+        first, second = sorted(replicas, key=lambda node: node.port)
+        for replica in (first, second)[:small]:
+            replica.command("CONFIG", "SET", "maxmemory-policy", "allkeys-lru", "maxmemory", 1000)
+        kill_master_of_equal_replicas(deployment)
+        result = recover(deployment, accept_loss=True)
+        assert result["outcome"] == "switched", result
+        assert (keys_of(deployment.master()) == keys, "above its maxmemory" in str(result["notes"])) == (
+            (small == 1, small == 2)
+        )
 
 
 @pytest.mark.ci

@@ -45,7 +45,8 @@ def test_recover_playbook_repairs_only_broken_master_and_writes_report_and_histo
         "history_file": str(tmp_path / "history"),
         "report_directory": str(tmp_path),
     }
-    run = workspace.run("recover.yml", variables, inventory=inventory)
+    # After their reset, the Sentinels cannot show that the replica is current.
+    run = workspace.run("recover.yml", {**variables, "accept_loss": True}, inventory=inventory)
     assert run.succeeded, run.stdout
     assert (deployment.master(), len(keys_of(replica))) == (replica, 20)
     assert {reported_master(it) for it in deployment.sentinels} == {replica.address}
@@ -69,6 +70,9 @@ def test_recover_promotes_nothing_when_refused_unconfirmed_or_in_check_mode(
     assert (before_the_error.count("set nodes"), refused.message.count("set nodes")) == (0, 1)
     assert "needs master_name" in workspace.run("recover.yml", {**variables, "target": replica.address}).message
     named = {**variables, "master_name": NAME, "nodes": replica.address}
+    undecided = workspace.run("recover.yml", named, check=True)
+    assert (undecided.succeeded, f"target={replica.address}" in undecided.stdout) == (False, True), undecided.stdout
+    named["target"] = replica.address
     planned = workspace.run("recover.yml", named, check=True)
     assert planned.succeeded, planned.stdout
     assert planned.artifacts["redis_ha_recover"]["masters"][NAME]["outcome"] == "planned"

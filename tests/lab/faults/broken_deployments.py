@@ -156,8 +156,8 @@ def all_follow_a_dead_address(deployment: Deployment) -> ExpectedRecovery:
         point_at_dead_master(node)
     a.kill()
     reset_sentinels(deployment, a.host, DEAD_PORT)
-    # The newest node has the fewest keys.
-    return ExpectedRecovery(c, keys, {"nodes": [b.address, c.address]}, "no_node")
+    # The newest node has the fewest keys. No Sentinel has heard the master, so nothing shows that it is current.
+    return ExpectedRecovery(c, keys, {"nodes": [b.address, c.address], "accept_loss": True}, "no_node")
 
 
 def master_and_two_sentinels_are_dead(deployment: Deployment) -> ExpectedRecovery:

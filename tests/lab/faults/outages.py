@@ -134,6 +134,17 @@ def wait_until_sentinel_has_offset(deployment: Deployment, master: Process) -> N
     wait_for_sentinel_info_cache(deployment, lambda fields: int(fields["master_repl_offset"]) >= offset)
 
 
+def kill_master_of_equal_replicas(deployment: Deployment) -> None:
+    """The master dies when all replicas have its last byte. Sentinel's messages could otherwise put one ahead."""
+    master, replicas = deployment.master(), deployment.replicas()
+    master.command("CLIENT", "PAUSE", 30_000, "WRITE")
+    deployment.wait_for(
+        lambda: len({info(it)["master_repl_offset"] for it in (master, *replicas)}) == 1, 20, "equal offsets"
+    )
+    master.kill()
+    wait_until_sentinels_cannot_reach_master(deployment)
+
+
 def kill_master_of_lagging_replicas(deployment: Deployment) -> set[str]:
     """The master dies with 200 writes that were queued for its replicas. Return its keys."""
     master, *replicas = deployment.nodes()

@@ -14,6 +14,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.profile i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import parse_master_entry
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import SentinelView, Snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.choice import (
+    RecoverRequest,
+    choose,
     endangered,
     evaluate_candidate,
     given_up,
@@ -226,3 +228,22 @@ def test_a_full_sync_voids_the_proof_of_equal_data(resynced):
     assert proof.proves_covered(nodes[B], nodes[C])
     nodes[resynced] = node(resynced, A, master_replid="of a third node")
     assert not proof.proves_covered(nodes[B], nodes[C])
+
+
+SKIPPED = {"unexpected_error_replies": 3}
+TOO_LARGE = {"maxmemory": 100, "used_memory": 101}
+PREFERRED = {
+    "equal": (node(B, A), node(C, A), B),
+    "it has skipped commands": (node(B, A, **SKIPPED), node(C, A), C),
+    "the older version has skipped commands": (node(B, A, **SKIPPED), node(C, A, redis_version="8.2.0"), C),
+    "it would evict keys": (node(B, A, **TOO_LARGE), node(C, A), C),
+    "it would evict keys, but is ahead": (node(B, A, offset=101, **TOO_LARGE), node(C, A), B),
+    "the other has priority 0": (node(B, A, **SKIPPED), node(C, A, config={"replica-priority": "0"}), B),
+    "only the other saves snapshots": (node(B, A), node(C, A, config={"save": "60 1"}), C),
+    "only the other has an append-only file": (node(B, A), node(C, A, aof_enabled=1, config={"appendonly": "yes"}), C),
+}
+
+
+@pytest.mark.parametrize(("first", "second", "expected"), PREFERRED.values(), ids=PREFERRED)
+def test_among_equally_fresh_replicas_the_one_that_keeps_the_data_is_chosen(first, second, expected):
+    assert choose(evidence(first, second), RecoverRequest("mymaster"), ()).master.address == expected

@@ -139,7 +139,9 @@ STEPS = {
     ),
     "one of two is current": (outage(replicas=[replica(closed_s=80), replica(S)]), PROMOTE),
     "the current one was set aside": (outage(replicas=[replica(closed_s=80), replica(S, config=KEPT)]), START),
-    "nothing dates the outage": (outage(replicas=[replica(closed_s=80)], entry=UNDATED), PROMOTE),
+    "nothing dates the outage": (outage(replicas=[replica(closed_s=80)], entry=UNDATED), START),
+    "undated, and the link is up": (outage(replicas=[replica(last_io_s=25)], entry=UNDATED), START),
+    "undated, and promoted by hand": (outage(replicas=[master_node(R, link=PROMOTED)], entry=UNDATED), PROMOTE),
     "undated, and the replica has restarted": (outage(replicas=[replica(**RESTARTED)], entry=UNDATED), START),
     "promoted by hand": (outage(replicas=[master_node(R, link=PROMOTED)]), PROMOTE),
     "a master that was never a replica": (outage(replicas=[master_node(R, info={"sync_full": "1"})]), START),
@@ -318,20 +320,19 @@ def test_risk_of_plain_failover_promoting_stale_replica_is_detected(name):
 
 
 @pytest.mark.parametrize(
-    ("seen", "missed_s", "is_assumed"),
+    ("seen", "missed_s"),
     [
-        (outage(), 0, False),
-        (outage(replicas=[replica(closed_s=80), replica(S, closed_s=90)]), 60, False),
-        (outage(replicas=[replica(closed_s=80), replica(S)]), 0, False),
-        (outage(entry=UNDATED), 0, True),
-        (remembering(outage(replicas=[replica(last_io_s=40)], entry=UNDATED), cached(1)), 0, False),
-        (remembering(outage(entry=UNDATED), cached(1)), 0, False),
-        (outage(replicas=[replica(**RESTARTED)], entry=UNDATED), 0, False),
+        (outage(), 0),
+        (outage(replicas=[replica(closed_s=80), replica(S, closed_s=90)]), 60),
+        (outage(replicas=[replica(closed_s=80), replica(S)]), 0),
+        (outage(entry=UNDATED), 0),
+        (remembering(outage(replicas=[replica(last_io_s=40)], entry=UNDATED), cached(1)), 0),
+        (remembering(outage(entry=UNDATED), cached(1)), 0),
+        (outage(replicas=[replica(**RESTARTED)], entry=UNDATED), 0),
     ],
 )
-def test_outage_reports_seconds_missed_by_best_replica_and_whether_assumed(seen, missed_s, is_assumed):
-    found = assess_outage(seen)
-    assert (found.missed_s, found.is_assumed) == (missed_s, is_assumed)
+def test_outage_reports_seconds_missed_by_best_replica(seen, missed_s):
+    assert assess_outage(seen).missed_s == missed_s
 
 
 APPEND_ONLY = {"aof_enabled": "1"}
@@ -344,6 +345,8 @@ ADVICE = {
     "behind": (remembering(outage(), cached(1234)), f"{R} is at least 1,234 bytes behind the master. Start"),
     "behind, and cut off": (remembering(CUT_OFF, cached(7)), "7 bytes behind the master, and may lack its last 10 s"),
     "cut off, and a malformed cache": (remembering(CUT_OFF, malformed="garbled"), "may lack its last 10 s"),
+    "undated": (outage(entry=UNDATED), f"when the master stopped, so it may have writes that {R} lacks. Start {OM}"),
+    "undated, and restarted": (outage(replicas=[replica(**RESTARTED)], entry=UNDATED), "no link to the master since"),
     "a guess at repl-timeout": (TIMED_OUT, "by repl-timeout, and may lack the master's last 45 s of writes"),
     "last seen loading": (DIED_LOADING, f"may have writes that {R} lacks. If you can make loading succeed"),
     "only the master has the file": (remembering(outage(), cached(has_aof=True)), f"start {OM} as it is"),
