@@ -21,6 +21,7 @@ FOR_ANY_PROCESS = tuple(
         "ad_hoc/test_progress.py",
         "awx/test_setup.py",
         "bench/",
+        "hosts/test_addresses.py",
         "hosts/test_maintenance.py",
         "transcripts/test_halfway.py",
         "lab/test_demo.py::test_demo_interrupted_during_ansible_run_leaves_no_files_or_processes",

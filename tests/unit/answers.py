@@ -225,6 +225,7 @@ class SentinelAnswers:
             "SENTINELS": lambda _words: [self._peer_row(*peer) for peer in self._sentinel.peers.items()],
             "CKQUORUM": lambda _words: self._check_quorum(),
             "SET": self._set,
+            "RESET": lambda _words: self._sentinel.reset(),
         }
         if verb == "MASTERS":
             return [self._master_row(name) for name in (NAME, *self._sentinel.other_names)]

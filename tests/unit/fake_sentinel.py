@@ -81,6 +81,8 @@ class FakeSentinel:
         self.cannot_resolve: set[str] = set()
         self.spelling: dict[Address, Address] = {}
         """How it spells the addresses of nodes that announce another address than their own."""
+        self.second_row_s: float | None = None
+        """Since when it lists its master as a replica too, at the loopback address by which it knew that node."""
         self._inbox: list[Callable[[], None]] = []
 
         self.current_epoch = 1
@@ -198,7 +200,10 @@ class FakeSentinel:
         if config_epoch <= self.config_epoch:
             return
         self.config_epoch = config_epoch
-        master = self.world.real(Address(fields[5], int(fields[6])))
+        announced = Address(fields[5], int(fields[6]))
+        master = self.world.real(announced)
+        if self.shown(master).host == "127.0.0.1" != announced.host:
+            self.spelling[master], self.second_row_s = announced, self.world.now_s
         if master != self.master:
             self._update_from(fields[2], master, fields[5])
 
@@ -289,6 +294,7 @@ class FakeSentinel:
             return
         self._poll_master()
         self._judge_master()
+        self._convert_second_row()
         self._step()
         for address in list(self.seen):
             self._poll_if_due(address)
@@ -383,6 +389,16 @@ class FakeSentinel:
         if self.world.now_s - seen.role_since_s > CONVERT_AFTER_S and self._master_looks_sane():
             self._order_to_follow(address, self.master)
             self._publish_replica("+convert-to-slave", address)
+
+    def _convert_second_row(self) -> None:
+        if self.second_row_s is not None and self.world.now_s - self.second_row_s > CONVERT_AFTER_S:
+            self.second_row_s = None
+            self._order_to_follow(self.master, self.master)
+
+    def reset(self) -> int:
+        """Forget the second row. A real Sentinel also forgets the others, but finds them again."""
+        self.second_row_s = None
+        return 1
 
     def _master_looks_sane(self) -> bool:
         fresh = self.world.now_s - self.master_info_at_s < SANE_INFO_S

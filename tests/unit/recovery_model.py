@@ -20,6 +20,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.choice 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.comparison import Comparison, Difference
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.main import recover
 from unit.answers import row
+from unit.fake_sentinel import CONVERT_AFTER_S
 from unit.faults import Killed
 from unit.membership_model import Pool
 from unit.runs import assert_plain
@@ -30,6 +31,7 @@ NAME = "mymaster"
 NODES = [Address(f"10.0.0.{number}", 6379) for number in (1, 2, 3)]
 SENTINELS = [Address(it.host, 26379) for it in NODES]
 NOWHERE = Address("10.0.0.9", 6379)
+LOOPBACK = Address("127.0.0.1", 6379)
 USUAL = {
     "min-replicas-to-write": "0",
     "min-replicas-max-lag": "10",
@@ -82,6 +84,8 @@ class Sentinel:
     failover_state: str = ""
     promoted: Address | None = None
     other_master: Address | None = None
+    doubled_s: float | None = None
+    """Since when it has seen its master among its replicas, too."""
 
 
 class Model(Clock):
@@ -93,6 +97,7 @@ class Model(Clock):
         stalled: Servers that accept connections, and do not answer.
         error_kind: How connections to dead and cut-off servers fail.
         info_cache: The Sentinels' reply to `SENTINEL INFO-CACHE`.
+        second_addresses: The node behind each further address. For a Sentinel, 127.0.0.1 is its own host.
         refused: Commands that every server refuses.
         died_s: When the master died, if the Sentinels are to count from then. Otherwise their failover is overdue.
     """
@@ -107,6 +112,7 @@ class Model(Clock):
         self.down_after_ms, self.timeout_s = 30_000, 20.0
         self.stalled: set[Address] = set()
         self.refused: set[str] = set()
+        self.second_addresses: dict[Address, Address] = {}
         self.info_cache: Any = [NAME, [[0, None]]]
         self.error_kind = ErrorKind.REFUSED
         self.events: list[tuple[float, Callable[[], object]]] = []
@@ -133,7 +139,7 @@ class Model(Clock):
         return [number for number in self.keys() if self.node(number).master is None]
 
     def reported(self) -> set[str]:
-        return {str(it.promoted or it.master) for it in self.sentinels.values() if it.alive}
+        return {str(self._meant(at, it.promoted or it.master)) for at, it in self.sentinels.items() if it.alive}
 
     def write(self, node: int, key: str) -> None:
         self.node(node).keys.add(key)
@@ -221,7 +227,26 @@ class Model(Clock):
         for event in [it for it in self.events if it[0] <= self.time_s]:
             self.events.remove(event)
             event[1]()
+        self._convert_second_rows()
         self._replicate()
+
+    def _meant(self, sentinel: Address, address: Address) -> Address:
+        return (
+            Address(sentinel.host, address.port) if address == LOOPBACK else self.second_addresses.get(address, address)
+        )
+
+    def _convert_second_rows(self) -> None:
+        """Sentinel tells each replica that reports the role master to follow the master, even if both are one server."""
+        for address, sentinel in self.sentinels.items():
+            master = self._meant(address, sentinel.master)
+            node = self.nodes.get(master)
+            is_doubled = master in (self._meant(address, it) for it in sentinel.replicas)
+            if not (sentinel.alive and is_doubled and node and node.alive and node.master is None):
+                sentinel.doubled_s = None
+            elif sentinel.doubled_s is None:
+                sentinel.doubled_s = self.time_s
+            elif self.time_s - sentinel.doubled_s > CONVERT_AFTER_S:
+                self._follow(node, master)
 
     def _is_loading(self, node: Node) -> bool:
         return self.time_s < node.loads_until_s
@@ -276,7 +301,8 @@ class Model(Clock):
     # -- answers --
 
     def answer(self, address: Address, words: list[str]) -> Any:
-        server = self.nodes.get(address) or self.sentinels.get(address)
+        assert address != LOOPBACK, "that is the controller's own Redis"
+        server = self.nodes.get(self.second_addresses.get(address, address)) or self.sentinels.get(address)
         if server is None or not server.alive or address in self.cut_off:
             raise LinkError(str(address), "Connection refused", kind=self.error_kind)
         if address in self.stalled:
@@ -364,19 +390,20 @@ class Model(Clock):
         reported = sentinel.promoted or sentinel.master
         flags = "master,failover_in_progress" if sentinel.failover_state else "master"
         state = {"name": NAME, "config-epoch": sentinel.epoch, "failover-state": sentinel.failover_state, "quorum": 2}
-        master = self._row(sentinel.master, flags) + row(**state) + self._timers(sentinel, flags)
+        master = self._row(address, sentinel.master, flags) + row(**state) + self._timers(address, flags)
         return {
             "INFO-CACHE": self.info_cache,
             "MYID": sentinel_id(address),
             "MASTER": master,
-            "MASTERS": [master, self._row(sentinel.other_master or NOWHERE, "master") + row(name="other")],
+            "MASTERS": [master, self._row(address, sentinel.other_master or NOWHERE, "master") + row(name="other")],
             "GET-MASTER-ADDR-BY-NAME": [reported.host, reported.port],
-            "REPLICAS": [self._row(it, "slave") for it in sentinel.replicas],
-            "SENTINELS": [self._row(it, "sentinel") for it in sentinel.peers],
+            "REPLICAS": [self._row(address, it, "slave") for it in sentinel.replicas],
+            "SENTINELS": [self._row(address, it, "sentinel") for it in sentinel.peers],
         }.get(words[1], "OK")
 
-    def _timers(self, sentinel: Sentinel, flags: str) -> list[str]:
-        master = sentinel.master
+    def _timers(self, address: Address, flags: str) -> list[str]:
+        sentinel = self.sentinels[address]
+        master = self._meant(address, sentinel.master)
         timers: dict[str, object] = {"down-after-milliseconds": self.down_after_ms}
         if master not in self.nodes or not self.nodes[master].alive:
             silent_ms = 600_000 if self.died_s is None else int(1000 * (self.time_s - self.died_s))
@@ -386,8 +413,8 @@ class Model(Clock):
                 timers |= {"flags": f"{flags},s_down,disconnected", "s-down-time": silent_ms - self.down_after_ms}
         return row(**timers)
 
-    def _row(self, address: Address, flags: str) -> list[str]:
-        server = self.nodes.get(address) or self.sentinels.get(address)
+    def _row(self, sentinel: Address, address: Address, flags: str) -> list[str]:
+        server = self.nodes.get(self._meant(sentinel, address)) or self.sentinels.get(address)
         run_id = server.run_id if isinstance(server, Node) else sentinel_id(address)
         flags += "" if server and server.alive else ",disconnected"
         return row(ip=address.host, port=address.port, runid=run_id, flags=flags, **{"last-ok-ping-reply": 100})

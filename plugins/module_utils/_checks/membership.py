@@ -12,11 +12,11 @@ from collections.abc import Iterable, Sequence
 
 from .._model.address import Address
 from .._model.command_line import Remedy
-from .._model.finding import Check, ok, refusal
+from .._model.finding import WARNING, Check, finding, ok, refusal
 from .._model.identity import OtherName, duplicate_addresses, foreign_nodes, is_name, may_follow_our_node, other_names
 from .._model.snapshot import NodeView, Snapshot, is_loopback
 from .._model.wording import joined, with_verb
-from .._state.next_commands import forget_command
+from .._state.next_commands import forget_command, how_to_repoint
 from .._state.node_remedies import hold_before_demotion, node_remedy
 from .._state.node_state import node_state
 from .._state.saving import how_to_save
@@ -184,23 +184,38 @@ def _may_have_returned(snapshot: Snapshot, masters: Sequence[Address]) -> Check:
 
 @CheckSpec(
     "one_address",
-    "No Sentinel lists the same server under several addresses.",
+    "No Sentinel lists the same server under several addresses. A warning if one monitors the master at a loopback "
+    "address, while other servers use its real one.",
     before=140,
     after=140,
     codes=("one_address",),
+    warns_in_move=True,
     required=Required.TO_MOVE,
     disturbed_by_failover=True,
 ).of_snapshot
 def check_duplicate_addresses(snapshot: Snapshot) -> list[Check]:
     found = duplicate_addresses(snapshot)
     if not found:
-        return [ok("no server was seen to be listed under several addresses")]
+        return _warn_of_loopback(snapshot) or [ok("no server was seen to be listed under several addresses")]
     details = dict.fromkeys(
         f"{joined(it.addresses)} are one server, but Sentinel lists it several times" for it in found
     )
     steps = dict.fromkeys(announce_remedy(snapshot, _address_to_keep(snapshot, it.addresses)) for it in found)
     remedy = Remedy(*steps, "Then make the Sentinels forget the other address:", forget_command(snapshot))
     return [refusal("one_address", "; ".join(details), remedy)]
+
+
+def _warn_of_loopback(snapshot: Snapshot) -> list[Check]:
+    return [
+        finding(
+            WARNING,
+            f"Sentinel {view.address}: it monitors {real} as {view.current}, which other hosts take for themselves. It"
+            " can misdirect clients and replicas, and after a failover it lists that node twice",
+            f"To correct that Sentinel, {how_to_repoint(snapshot.master_name, real)}.",
+        )
+        for view in snapshot.monitoring_sentinels
+        if view.current and (real := snapshot.address_to_send(view.current)) != view.current
+    ]
 
 
 def _address_to_keep(snapshot: Snapshot, addresses: Sequence[Address]) -> Address:

@@ -213,7 +213,9 @@ def check_sentinels_agree(snapshot: Snapshot) -> list[Check]:
         for view in views
         if view.master
     }
-    if len(opinions) <= 1:
+    # The run has found that server by itself. But after a switchover, that Sentinel would list it twice.
+    strays = {it for view in views if (it := view.current) in snapshot.remote_loopbacks and it is not None}
+    if len(opinions) <= 1 and all(snapshot.address_to_send(it) == it for it in strays):
         return [ok(f"all Sentinels that answer report {snapshot.master_address}")]
     text = "; ".join(
         f"{view.address} reports {view.current} with epoch {view.master.config_epoch}" for view in views if view.master
@@ -250,14 +252,13 @@ def _unresolved_master(snapshot: Snapshot) -> Address | None:
 def _why_they_disagree(snapshot: Snapshot, opinions: set[tuple[Address | None, int]]) -> str:
     entries = [view.master for view in snapshot.monitoring_sentinels if view.master]
     ids = {entry.run_id for entry in entries}
-    if len(ids) == 1 and "" not in ids and len({address for address, _epoch in opinions}) > 1:
+    if len(opinions) == 1 or (len(ids) == 1 and "" not in ids and len({address for address, _epoch in opinions}) > 1):
         reported = [entry.address for entry in entries]
-        best = max(reported, key=lambda it: (not is_loopback(it.host), reported.count(it)))
+        best = snapshot.address_to_send(max(reported, key=lambda it: (not is_loopback(it.host), reported.count(it))))
         return (
             "These are several addresses of one server (one run id). For each Sentinel that does not report"
             f" {best}, one at a time: {how_to_repoint(snapshot.master_name, snapshot.for_other_hosts(best))}. If it"
-            f" cannot reach that address, map its own to {best} in address_map instead, and name that Sentinel last"
-            " in sentinels: nodes are told to follow the address that the first one reports."
+            f" cannot reach that address, map its own to {best} in address_map instead."
         )
     if len({epoch for _address, epoch in opinions}) == 1:
         if (master := _unresolved_master(snapshot)) is not None:

@@ -71,6 +71,8 @@ class ConnectionPool:
         self._clients: dict[tuple[str, Address], Client] = {}
         self._listeners: list[Listener] = []
         self._resolved: dict[str, tuple[str, ...]] = {}
+        self.loopbacks: dict[Address, Address] = {}
+        """Where each loopback address leads that a server has named. ``loopback.py`` fills it."""
         self._pool = ThreadPoolExecutor(max_workers=16, thread_name_prefix="asks")
 
     def with_node_access(self, access: Access) -> ConnectionPool:
@@ -78,7 +80,9 @@ class ConnectionPool:
 
         The caller must close the new pool separately.
         """
-        return ConnectionPool(replace(self.options, node_access=access))
+        pool = ConnectionPool(replace(self.options, node_access=access))
+        pool.loopbacks = self.loopbacks
+        return pool
 
     def another(self) -> ConnectionPool:
         """Return a second pool with its own connections, for another thread.
@@ -86,7 +90,7 @@ class ConnectionPool:
         It shares the resolved names, and needs its own ``close``.
         """
         pool = ConnectionPool(self.options)
-        pool._resolved = self._resolved
+        pool._resolved, pool.loopbacks = self._resolved, self.loopbacks
         return pool
 
     def sentinel(self, address: Address) -> Client:
@@ -115,7 +119,7 @@ class ConnectionPool:
 
     def _client(self, kind: str, address: Address, access: Access) -> Client:
         if (kind, address) not in self._clients:
-            endpoint = self.options.reachable(address)
+            endpoint = self.reachable(address)
             timeout_s = self.options.connect_timeout_s
             renamed = {} if kind == "sentinel" else self.options.renamed_commands
             self._clients[kind, address] = Client(
@@ -130,7 +134,7 @@ class ConnectionPool:
             LinkError: The Sentinel cannot be reached, or does not permit the subscription.
         """
         options = self.options
-        connection = open_connection(options.reachable(address), options.sentinel_access, options.connect_timeout_s)
+        connection = open_connection(self.reachable(address), options.sentinel_access, options.connect_timeout_s)
         listener = Listener(address, connection, on_event)
         listener.start()
         self._listeners.append(listener)
@@ -158,7 +162,7 @@ class ConnectionPool:
             LinkError: The node cannot be reached, or does not permit the subscription.
         """
         options = self.options
-        connection = open_connection(options.reachable(address), options.node_access, options.connect_timeout_s)
+        connection = open_connection(self.reachable(address), options.node_access, options.connect_timeout_s)
         deadline_s = time.monotonic() + seconds
         try:
             connection.connect()
@@ -174,17 +178,21 @@ class ConnectionPool:
         finally:
             connection.disconnect()
 
+    def reachable(self, address: Address) -> Address:
+        """Translate an address that a server announces to the one to connect to."""
+        return self.options.reachable(self.loopbacks.get(address, address))
+
     def endpoint(self, address: Address) -> Address:
         """Return the IP address and port at which this host reaches a server.
 
         Two names of one server give the same result.
         """
-        reached = self.options.reachable(address)
+        reached = self.reachable(address)
         return Address(self.resolve(reached.host), reached.port)
 
     def endpoints(self, address: Address) -> list[Address]:
         """Return all IP addresses of a server, each with its port, after applying ``address_map``."""
-        reached = self.options.reachable(address)
+        reached = self.reachable(address)
         return [Address(ip, reached.port) for ip in self.ip_addresses(reached.host)]
 
     def resolve(self, host: str) -> str:

@@ -28,6 +28,7 @@ from .._state.access import access_check
 from .connection import Client
 from .error_translation import ClosedError
 from .info_cache import with_info_caches
+from .loopback import locate_linked, locate_listed, real_addresses_first, unlocated_peers
 from .pool import ConnectionPool
 from .views import ask_node_and_hold, ask_sentinel, ask_settings, error_fields, master_count, not_a_sentinel
 
@@ -162,11 +163,12 @@ def ask_sentinels(
                 _add_view(views[name], _view_of(pool, address, answer, name))
         to_ask = {}
         for name, of_master in views.items():
+            locate_listed(pool, of_master)
             unasked = _unasked_peers(pool, of_master, asked[name])
             require_few_servers(name, sentinels=len(asked[name]) + len(unasked))
             for address in unasked:
                 to_ask.setdefault(address, []).append(name)
-    return {name: tuple(of_master) for name, of_master in views.items()}
+    return {name: (*of_master, *unlocated_peers(pool, of_master)) for name, of_master in views.items()}
 
 
 def _unique_by_endpoint(pool: ConnectionPool, addresses: Iterable[Address]) -> list[Address]:
@@ -268,7 +270,7 @@ def _with_nodes(
     host names to resolve. ``keep_open`` leaves the connections to the nodes open.
     """
     resolved = {host: pool.ip_addresses(pool.options.reachable_host(host)) for host in hosts}
-    members = {name: _named_addresses(of_master) for name, of_master in views.items()}
+    members = {name: real_addresses_first(pool, _named_addresses(of_master)) for name, of_master in views.items()}
     asked: dict[Address, NodeView] = {}
     reported = {view.current for of_master in views.values() for view in of_master}
 
@@ -307,15 +309,14 @@ def _attached(pool: ConnectionPool, views: Iterable[SentinelView], asked: Mappin
     ``views`` are the Sentinels' replies, and ``asked`` has the replies of the nodes queried so far.
     """
     masters = {pool.endpoint(view.current) for view in views if view.current is not None}
-    replications = (asked[endpoint].replication for endpoint in masters)
-    return [
-        replica.address
-        for replication in replications
-        if replication is not None and replication.is_master
-        for replica in replication.attached
-        # A program that only reads the stream of changes attaches with port 0.
-        if replica.address.port
-    ]
+    found = []
+    for master in (asked[endpoint] for endpoint in masters):
+        if master.replication is not None and master.replication.is_master:
+            # A program that only reads the stream of changes attaches with port 0.
+            attached = [replica.address for replica in master.replication.attached if replica.address.port]
+            locate_linked(pool, master.address, attached)
+            found += [pool.loopbacks.get(address, address) for address in attached]
+    return found
 
 
 def _by_announced_name(
@@ -477,6 +478,7 @@ def snapshot_of(
         hosts=hosts,
         ip_addresses={address: tuple(it.host for it in them) for address, them in resolved.items() if len(them) > 1},
         connection=pool.options.as_options(),
+        remote_loopbacks=frozenset(it for it in endpoints if pool.loopbacks.get(it, it) != it),
     )
     return with_upstreams(snapshot)
 

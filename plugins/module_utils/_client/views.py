@@ -30,7 +30,7 @@ from .._model.replies import (
     parse_version,
     parse_watchers,
 )
-from .._model.snapshot import NodeView, SentinelView
+from .._model.snapshot import NodeView, SentinelView, is_loopback
 from .._state.node_state import is_loading
 from .bounded_reads import MAX_ELEMENTS
 from .connection import Client
@@ -269,14 +269,19 @@ def ask_node_and_hold(client: Client, is_reported: bool) -> NodeView:
 
 def node_of(address: Address, info: Mapping[str, str], role: Any) -> NodeView:
     """Return the ``NodeView`` of a data node, from INFO and the reply to ROLE."""
+    own_role, link = parse_role(role), parse_replication(info)
+    master = None if link.link_up or is_loopback(address.host) else link.master
+    if master is not None and master.port == address.port and is_loopback(master.host):
+        # It follows itself, whatever that address means on this host or to a Sentinel.
+        own_role, link = replace(own_role, master=address), replace(link, master=address)
     return NodeView(
         address=address,
         product="valkey" if "valkey_version" in info else "redis",
         version=parse_version(info.get("valkey_version") or info.get("redis_version", "")),
         compatible_version=parse_version(info.get("redis_version", "")),
         run_id=info.get("run_id", ""),
-        role=parse_role(role),
-        replication=parse_replication(info),
+        role=own_role,
+        replication=link,
         info=info,
     )
 

@@ -24,7 +24,7 @@ from .._model.condition import Condition
 from .._model.errors import ServerError, failure
 from .._model.finding import CRITICAL, Check
 from .._model.notes import warning
-from .._model.snapshot import NodeView, Snapshot
+from .._model.snapshot import NodeView, Snapshot, is_loopback
 from .._model.wording import with_verb
 from .._state.markers import OVERRIDE_PRIORITY, without_override
 from .._state.node_state import node_state
@@ -60,7 +60,7 @@ def attach(job: Job, request: AttachRequest) -> str:
     job.note_state([before])
     with diagnosing(before):
         snapshot, node = admit(job, before, request)
-    master = require_stable_master(snapshot)
+    master = snapshot.address_to_send(require_stable_master(snapshot))
     if snapshot.same(address, master):
         return f"{address} is the master of {name}."
     priority = node.number("replica-priority")
@@ -117,6 +117,7 @@ def admit(job: Job, snapshot: Snapshot, request: AttachRequest) -> tuple[Snapsho
     cannot_read = node_state(snapshot, address).condition == Condition.CANNOT_READ_FORMAT
     if master is None or (is_member(snapshot, node) and not cannot_read):
         return snapshot, node
+    _require_real_address(snapshot.address_to_send(master_address), address)
     master = ask_settings(job.pool.node(master.address), master, _ANY_PROBE)
     require_compatible(master, node, job.pool.options.node_access.tls is not None)
     for risk in risks(master, node):
@@ -128,6 +129,16 @@ def admit(job: Job, snapshot: Snapshot, request: AttachRequest) -> tuple[Snapsho
     require_commands(job, node, ("REPLICAOF", "CONFIG GET", "CONFIG SET"))
     _require_login(job, node, master)
     return snapshot, node
+
+
+def _require_real_address(master: Address, replica: Address) -> None:
+    """Fail if a server would take the master's address for its own. Two servers on one port are on different hosts."""
+    if is_loopback(master.host) and not is_loopback(replica.host) and master.port == replica.port:
+        raise failure(
+            "option_invalid",
+            f"{replica} would follow itself: the Sentinels know the master only as {master}, a loopback address",
+            remedy="Put the master's real address into the `sentinel monitor` line of each Sentinel, and restart it.",
+        )
 
 
 def _require_login(job: Job, node: NodeView, master: NodeView) -> None:

@@ -37,7 +37,10 @@ def with_node(job: Job, snapshot: Snapshot, node: NodeView) -> Snapshot:
     others = [
         it for it in snapshot.nodes if it.reachable or job.pool.endpoint(it.address) != job.pool.endpoint(node.address)
     ]
-    return snapshot_of(job.pool, snapshot.master_name, snapshot.sentinels, [*others, node], (), snapshot.hosts)
+    now = snapshot_of(job.pool, snapshot.master_name, snapshot.sentinels, [*others, node], (), snapshot.hosts)
+    # Only the first queries showed which further addresses lead to the other nodes.
+    merged = {alias: it for alias, it in snapshot.identities.items() if snapshot.node(alias) and not now.node(alias)}
+    return replace(now, identities={**now.identities, **merged})
 
 
 def require_commands(job: Job, node: NodeView, names: Sequence[str]) -> None:

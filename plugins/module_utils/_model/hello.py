@@ -45,7 +45,7 @@ class Route:
             enter an unknown one as a new Sentinel, and count it for ever.
         old_master: The master, exactly as the receiver names it.
         old_epoch: The configuration epoch that the receiver has for the old master.
-        candidate: The replica to promote, exactly as the receiver spells it.
+        candidate: The replica to promote, as the receiver spells it unless that is its own host's loopback.
     """
 
     receiver: Address
@@ -115,9 +115,15 @@ def route_to(
         speakers = [peer for peer in peers if snapshot.same(peer.address, leader)]
         if not speakers:
             return NoRoute(f"Sentinel {view.address} does not list Sentinel {leader}")
-    return Route(
-        view.address, speakers[0], view.current, view.master.config_epoch, entry.address if entry else view.current
-    )
+    # The receiver passes the address on to the other Sentinels.
+    spelled = snapshot.address_to_send(entry.address if entry else view.current)
+    return Route(view.address, speakers[0], view.current, view.master.config_epoch, spelled)
+
+
+def lists_at_own_loopback(snapshot: Snapshot, view: SentinelView, replica: Address) -> bool:
+    """Return whether a Sentinel lists a replica at a loopback address that the other hosts cannot use."""
+    rows = (row.address for row in view.replicas if snapshot.same(row.address, replica))
+    return any(snapshot.address_to_send(address) != address for address in rows)
 
 
 def routes_to(snapshot: Snapshot, candidate: Address, leader: Address | None = None) -> Routes:

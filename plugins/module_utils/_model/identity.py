@@ -58,18 +58,31 @@ class DuplicateAddresses:
 
 def duplicate_addresses(snapshot: Snapshot) -> list[DuplicateAddresses]:
     """Find the servers that a Sentinel counts twice: it sees the same run id up at more than one address."""
-    found = []
-    for view in snapshot.monitoring_sentinels:
-        rows: dict[str, list[Address]] = {}
-        if view.master is not None and view.master.run_id:
-            rows[view.master.run_id] = [view.master.address]
-        for entry in view.replicas:
-            if entry.run_id and not entry.down:
-                rows.setdefault(entry.run_id, []).append(entry.address)
-        found += [
-            DuplicateAddresses(view.address, tuple(addresses)) for addresses in rows.values() if len(set(addresses)) > 1
-        ]
-    return found
+    return [
+        DuplicateAddresses(view.address, tuple(addresses))
+        for view in snapshot.monitoring_sentinels
+        for addresses in _addresses_by_run_id(view).values()
+        if len(set(addresses)) > 1
+    ]
+
+
+def _addresses_by_run_id(view: SentinelView) -> dict[str, list[Address]]:
+    rows: dict[str, list[Address]] = {}
+    if view.master is not None and view.master.run_id:
+        rows[view.master.run_id] = [view.master.address]
+    for entry in view.replicas:
+        if entry.run_id and not entry.down:
+            rows.setdefault(entry.run_id, []).append(entry.address)
+    return rows
+
+
+def listed_addresses(snapshot: Snapshot, view: SentinelView, node: NodeView) -> set[Address]:
+    """Return every address at which a Sentinel lists a node, as its master or as a replica.
+
+    A Sentinel that has just changed its master knows no run ids yet, so the addresses count too.
+    """
+    aliases = (address for address in view.listed_nodes if snapshot.same(address, node.address))
+    return {*aliases, *_addresses_by_run_id(view).get(node.run_id, ())}
 
 
 # ---- one deployment, one replid --------------------------------------------------------------------------------------
@@ -325,7 +338,7 @@ def known_replicas(snapshot: Snapshot, without: Sequence[Address]) -> tuple[Addr
     known: dict[Address, Address] = {}
     for view in snapshot.monitoring_sentinels:
         for entry in view.replicas:
-            known.setdefault(snapshot.identity(entry.address), entry.address)
+            known.setdefault(snapshot.identity(entry.address), snapshot.address_to_send(entry.address))
     for node in unlisted_replicas(snapshot):
         if node.reachable:
             known.setdefault(snapshot.identity(node.address), node.address)

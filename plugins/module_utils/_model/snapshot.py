@@ -87,6 +87,11 @@ class SentinelView:
         """
         return self.address.port == 0
 
+    @property
+    def listed_nodes(self) -> list[Address]:
+        """Return the addresses in its table: the master's, and then the replicas'."""
+        return [*([self.master.address] if self.master else []), *(row.address for row in self.replicas)]
+
     def replica(self, same: Iterable[Address]) -> ReplicaEntry | None:
         """Return this Sentinel's entry for the replica with one of the addresses in ``same``, or ``None``."""
         wanted = set(same)
@@ -263,6 +268,7 @@ class Snapshot:
         connection: The connection options, for the commands that remedies print. Secrets have empty values.
         ip_addresses: All IP addresses of each server whose name resolves to several.
         info_cache: What the Sentinels remember of their master. They are asked only if it is unreachable.
+        remote_loopbacks: The loopback addresses that mean another host than this one, and are not in ``address_map``.
     """
 
     master_name: str
@@ -277,6 +283,7 @@ class Snapshot:
     connection: Mapping[str, str] = field(default_factory=dict)
     ip_addresses: Mapping[Address, tuple[str, ...]] = field(default_factory=dict)
     info_cache: InfoCache = field(default_factory=InfoCache)
+    remote_loopbacks: frozenset[Address] = frozenset()
 
     def cached_infos(self, master: Address) -> list[CachedInfo]:
         """Return the Sentinels' copies of an unreachable master's last ``INFO``, the newest first."""
@@ -294,21 +301,34 @@ class Snapshot:
         identity = self.identity(address)
         return {address, identity, *self._aliases.get(identity, ())}
 
-    def for_other_hosts(self, address: Address) -> Address:
-        """Return the address of a server that a remedy may put into a configuration.
+    def address_to_send(self, address: Address) -> Address:
+        """Return the address at which other servers are told to find a node, in ``REPLICAOF`` or in a hello.
 
-        Each host takes a loopback address for itself, so a master could be told to replicate from itself. Unless the
-        whole deployment is on loopback, return another address of the server, or a placeholder if none is known.
+        Each host takes a loopback address for itself, so a node could be told to replicate from itself. Such an address
+        is therefore replaced by the one that other servers use. If they use no other, they share the node's host.
         """
         if not is_loopback(address.host):
             return address
-        views = self.monitoring_sentinels
-        listed = [view.current for view in views if view.current]
-        listed += [row.address for view in views for row in view.replicas]
-        listed += [row.address for view in views for row in view.peers]
-        others = [it for it in listed if not is_loopback(it.host)]
-        unknown = Address("NON_LOOPBACK_ADDRESS", address.port) if others else address
-        return next((it for it in others if self.same(it, address)), unknown)
+        return next((it for it in self._real_addresses if self.same(it, address)), address)
+
+    def for_other_hosts(self, address: Address) -> Address:
+        """Return ``address_to_send`` for a remedy, or a placeholder for a loopback address that may not work elsewhere.
+
+        A person can fill the placeholder in. Never send the result to a server.
+        """
+        sent = self.address_to_send(address)
+        peers = (row.address for view in self.monitoring_sentinels for row in view.peers)
+        is_doubtful = is_loopback(sent.host) and not all(is_loopback(it.host) for it in (*self._real_addresses, *peers))
+        return Address("NON_LOOPBACK_ADDRESS", sent.port) if is_doubtful else sent
+
+    @cached_property
+    def _real_addresses(self) -> list[Address]:
+        """Return the nodes' addresses that are not loopback, the Sentinels' first. Empty if they list only loopback."""
+        listed = [address for view in self.monitoring_sentinels for address in view.listed_nodes]
+        if all(is_loopback(it.host) for it in listed):
+            return []
+        listed += [node.role.master for node in self.nodes if node.role and node.role.master]
+        return [it for it in (*listed, *(node.address for node in self.nodes)) if not is_loopback(it.host)]
 
     @cached_property
     def _aliases(self) -> dict[Address, list[Address]]:
@@ -392,9 +412,15 @@ class Snapshot:
 
     @cached_property
     def master_address(self) -> Address | None:
-        """Return the master's address as the first Sentinel reports it, or ``None`` if the Sentinels do not agree."""
+        """Return the master's address, or ``None`` if the Sentinels do not agree.
+
+        It is spelled as by the first Sentinel, but as loopback only if the node was reached at no other address.
+        """
         named = [view.current for view in self.monitoring_sentinels if view.current is not None]
-        return named[0] if named and all(self.same(named[0], other) for other in named[1:]) else None
+        if not named or not all(self.same(named[0], other) for other in named[1:]):
+            return None
+        node = self.node(named[0])
+        return node.address if node and is_loopback(named[0].host) and not is_loopback(node.address.host) else named[0]
 
     @property
     def server_versions(self) -> dict[str, str]:

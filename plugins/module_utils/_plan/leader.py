@@ -9,6 +9,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from .._model.address import Address
+from .._model.hello import lists_at_own_loopback
 from .._model.snapshot import SentinelView, Snapshot
 
 
@@ -34,4 +35,5 @@ def eligible_leaders(snapshot: Snapshot, target: Address) -> list[SentinelView]:
             for view in snapshot.monitoring_sentinels
             if view.replica(snapshot.aliases(target)) is not None and not view.tilt
         ]
-    return eligible
+    # A leader tells every server its own address for the new master.
+    return [view for view in eligible if not lists_at_own_loopback(snapshot, view, target)] or eligible

@@ -8,6 +8,8 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from collections.abc import Collection
+
 from .._client.connection import as_pattern, raise_first_error
 from .._client.job import Job, refusal_of
 from .._client.polling import polling_loop
@@ -16,9 +18,9 @@ from .._model.address import Address
 from .._model.errors import ServerError, failure
 from .._model.notes import warning
 from .._model.replies import parse_info, parse_master_entry
-from .._model.snapshot import NodeView, Snapshot
+from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .._model.wording import joined, with_verb
-from .hellos import IgnoredHello, detour_address, hello_commands, hello_sender, needs_detour, next_epoch
+from .hellos import IgnoredHello, detour_address, hello_commands, hello_sender, needs_detour, next_epoch, second_rows
 from .members import is_agreed_master
 
 SCRIPTS_WAIT_S = 15.0
@@ -53,26 +55,26 @@ def require_sentinel_permissions(job: Job, snapshot: Snapshot, master: NodeView)
                 raise refusal_of("sentinel", view.address, error) from error
 
 
-def announce(job: Job, snapshot: Snapshot, master: Address) -> dict[Address, str]:
-    """Make every reachable Sentinel report ``master`` as the master.
+def announce(job: Job, snapshot: Snapshot, node: NodeView) -> dict[Address, str]:
+    """Make every reachable Sentinel report ``node`` as the master, and list it under no other address.
 
     Return an error message for each Sentinel that does not, by address.
     """
+    master, doubles = node.address, second_rows(snapshot, node)
     epoch, name, pool = next_epoch(snapshot, job.clock.wall_s()), snapshot.master_name, job.pool
     views = {view.address: view for view in snapshot.monitoring_sentinels}
     for view in views.values():
         job.record(f"Sentinel {view.address} reports", view.current, master)
     away = _prepare_temporary_master_switch(job, snapshot, master, epoch - 1)
-    refusals: dict[Address, str] = {}
+    refusals: dict[Address, dict[object, str]] = {}
 
     def tell(address: Address) -> Address:
-        view = views[address]
-        reset = [] if hello_sender(snapshot, view) else [("SENTINEL", "RESET", as_pattern(name))]
-        hellos = [*away.get(address, ()), *hello_commands(snapshot, view, master, epoch)]
-        commands = [*hellos, *reset, ("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name)]
+        hellos = [*away.get(address, ()), *hello_commands(snapshot, views[address], master, epoch)]
+        commands = _with_reset(snapshot, views[address], hellos, doubles.get(address, ()))
+        commands.append(("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name))
         replies = pool.sentinel(address).query_many(commands, keep_errors=True)
-        raise_first_error(replies[len(hellos) :])
-        refusals[address] = next((it.message for it in replies if isinstance(it, ServerError)), "")
+        raise_first_error(replies[-1:])
+        refusals[address] = {sent[0]: it.message for sent, it in zip(commands, replies) if isinstance(it, ServerError)}
         host, port = replies[-1]
         return Address(str(host), int(port))
 
@@ -87,11 +89,28 @@ def announce(job: Job, snapshot: Snapshot, master: Address) -> dict[Address, str
         if isinstance(answer, ServerError):
             left[address] = f"Sentinel {address} did not confirm the new master ({answer.message})"
         elif not snapshot.same(answer, master) and pool.endpoint(answer) != pool.endpoint(master):
-            verb = f"answered '{refusals[address]}' to" if refusals[address] else "received"
+            verb = f"answered '{why}' to" if (why := refusals[address].get("PUBLISH")) else "received"
             left[address] = IgnoredHello(f"Sentinel {address} {verb} the announcement but still reports {answer}")
+        elif why := refusals[address].get("SENTINEL"):
+            harm = f", or it will make {master} a replica of itself within seconds" * (address in doubles)
+            left[address] = f"Sentinel {address} refused a reset ({why}). Send it SENTINEL RESET {name} at once{harm}"
         else:
             job.say("announce", f"Sentinel {address} reports {master} (announced with config epoch {epoch})")
     return left
+
+
+def _with_reset(
+    snapshot: Snapshot, view: SentinelView, hellos: list[tuple[object, ...]], doubles: Collection[Address]
+) -> list[tuple[object, ...]]:
+    """Add ``SENTINEL RESET`` if the Sentinel must forget a made-up sender, or ``doubles``, the master's second rows.
+
+    If possible, it comes first. The hello then turns the old master into a replica's row, so that Sentinel still
+    demotes that node when it returns.
+    """
+    reset = ("SENTINEL", "RESET", as_pattern(snapshot.master_name))
+    if hello_sender(snapshot, view) is None or (view.master and view.master.address in doubles):
+        return [*hellos, reset]
+    return [*hellos[:-1], reset, *hellos[-1:]] if doubles else hellos
 
 
 def _sentinels_with_reconfig_script(snapshot: Snapshot) -> list[Address]:

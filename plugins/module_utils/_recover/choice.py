@@ -20,6 +20,7 @@ from .._state.eligibility import skipped_writes
 from .._state.node_history import has_append_only_file, has_data, replication_of, write_count
 from .._state.node_state import is_above_maxmemory, is_loading, node_state
 from .evidence import Evidence
+from .hellos import second_rows
 from .members import (
     follows_itself,
     is_linked,
@@ -256,7 +257,8 @@ def _candidate_sort_key(
     """Return the sort key of a proposed master: first those proved to have every write, then those likely to.
 
     Ties go to the current master, then to a node whose promotion does no known harm, then to the oldest server version,
-    which all others can replicate from, then to the lowest ``replica-priority``, then to one that saves its data.
+    which all others can replicate from, then to one that no Sentinel lists twice, then to the lowest
+    ``replica-priority``, then to one that saves its data.
     """
     node = choice.master
     return (
@@ -273,6 +275,7 @@ def _candidate_sort_key(
         not is_reported(snapshot, node),
         bool(harm_of_promoting(node)),
         sum(other.older_than(node) for other in choice.nodes),
+        bool(second_rows(snapshot, node)),
         original_priority(node) or 0,
         not (has_append_only_file(node) or node.config.get("save")),
         node.address,

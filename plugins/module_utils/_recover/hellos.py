@@ -16,9 +16,10 @@ from collections.abc import Collection, Iterator, Mapping
 
 from .._model.address import Address
 from .._model.hello import Route
+from .._model.identity import listed_addresses
 from .._model.info_cache import INFO_PERIOD_MS
 from .._model.replies import MasterEntry, PeerEntry
-from .._model.snapshot import SentinelView, Snapshot
+from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .._model.wording import joined
 
 EPOCH_LEAD = 1000
@@ -82,12 +83,36 @@ def hello_sender(snapshot: Snapshot, view: SentinelView) -> PeerEntry | None:
     return next(iter([*sorted(listed, key=lambda peer: peer.down), *others]), None)
 
 
-def resets_lone_sentinel(snapshot: Snapshot) -> bool:
-    """Return whether some Sentinel has no peers, so that announcing a master to it requires ``SENTINEL RESET``.
+def resets_sentinel(snapshot: Snapshot, master: NodeView) -> bool:
+    """Return whether announcing ``master`` takes a ``SENTINEL RESET``, which makes a Sentinel forget its replicas.
 
-    The reset makes that Sentinel forget the replicas that it lists.
+    That is needed for a Sentinel without peers, and for one with a second row of ``master``.
     """
-    return any(hello_sender(snapshot, view) is None for view in snapshot.monitoring_sentinels)
+    is_lone = any(hello_sender(snapshot, view) is None for view in snapshot.monitoring_sentinels)
+    return is_lone or bool(second_rows(snapshot, master))
+
+
+def second_rows(snapshot: Snapshot, master: NodeView) -> dict[Address, set[Address]]:
+    """Return the addresses at which each Sentinel would still list ``master`` as a replica after the announcement.
+
+    Sentinel sees that "replica" report the role master, and within 20 s tells it to follow the master: itself.
+    """
+    return {
+        view.address: others
+        for view in snapshot.monitoring_sentinels
+        if (others := listed_addresses(snapshot, view, master) - {_spelling(snapshot, view, master.address)})
+    }
+
+
+def is_listed_twice(snapshot: Snapshot, master: NodeView) -> bool:
+    """Return whether a Sentinel lists the master as a replica too, so that it will not stay the master."""
+    return any(len(listed_addresses(snapshot, view, master)) > 1 for view in snapshot.monitoring_sentinels)
+
+
+def _spelling(snapshot: Snapshot, view: SentinelView, master: Address) -> Address:
+    """Return the address to announce to a Sentinel: one that it has, if that also works for the peers that it tells."""
+    listed = [address for address in view.listed_nodes if snapshot.same(address, master)]
+    return snapshot.address_to_send(master if master in listed or not listed else listed[0])
 
 
 def hello_commands(snapshot: Snapshot, view: SentinelView, master: Address, epoch: int) -> list[tuple[object, ...]]:
@@ -101,9 +126,7 @@ def hello_commands(snapshot: Snapshot, view: SentinelView, master: Address, epoc
     speaker = hello_sender(snapshot, view) or PeerEntry(
         snapshot.identity(view.address), view.process_id, frozenset(), 0
     )
-    row = view.replica(snapshot.aliases(master))
-    is_monitored = snapshot.same(view.master.address, master)
-    spelled = view.master.address if is_monitored else row.address if row else master
+    spelled = _spelling(snapshot, view, master)
     route = Route(view.address, speaker, view.master.address, view.master.config_epoch, spelled)
     return [route.new_master_hello(snapshot.master_name, epoch)]
 

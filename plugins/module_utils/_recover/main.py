@@ -26,7 +26,7 @@ from .advice import Advice
 from .announce import require_sentinel_permissions
 from .choice import Choice, RecoverRequest, evaluate_candidate, harm_of_promoting
 from .comparison import comparison_lines
-from .hellos import resets_lone_sentinel
+from .hellos import resets_sentinel, second_rows
 from .members import is_linked
 from .plan import (
     is_recovery_needed,
@@ -174,6 +174,14 @@ class _RecoverRun:
     def _warn_of_choice(self, master: NodeView) -> None:
         if harm := harm_of_promoting(master):
             self._job.note(warning(f"{master.address} is chosen although {harm}"))
+        if doubles := second_rows(self._triage.evidence.snapshot, master):
+            others = joined(sorted({address for rows in doubles.values() for address in rows}))
+            text = (
+                f"{with_verb(list(doubles), 'lists', 'list', 'Sentinel')} {master.address} also as {others}, and could"
+                " make it a replica of itself. A recovery prevents that with SENTINEL RESET, after which Sentinel may"
+                " no longer know the servers that are down or held"
+            )
+            self._job.note(warning(text))
 
     @property
     def _is_plan(self) -> bool:
@@ -363,8 +371,8 @@ class _RecoverRun:
         for note in notes_on_kept(self._triage.evidence.nodes, kept):
             self._job.note(note)
         advice, snapshot = self._triage.advice, self._triage.evidence.snapshot
-        if resets_lone_sentinel(snapshot):
-            # A lone Sentinel is reset by the announcement, and never learns of a held node again.
+        if resets_sentinel(snapshot, master):
+            # A Sentinel that the announcement resets never learns of a held node again.
             nodes = tuple(dict.fromkeys((*advice.request.nodes, *kept)))
             advice = replace(advice, request=replace(advice.request, nodes=nodes))
         return diverged_nodes_instructions(advice, master, kept)

@@ -28,6 +28,7 @@ from .._state.node_history import has_had_no_link, replication_of, was_promoted
 from .._state.node_state import heard_by, is_loading, node_state
 from .._state.outage import Outage
 from .choice import Choice, RecoverRequest
+from .hellos import is_listed_twice
 from .members import Members, is_agreed_master, is_downstream_of, is_linked, is_reported, master_address_of
 from .settings import has_leftovers
 
@@ -47,6 +48,7 @@ def is_recovery_needed(snapshot: Snapshot, choice: Choice, request: RecoverReque
     staying = [] if request.overwrites else [node for node in choice.others if node.address in choice.lacking]
     return (
         not is_agreed_master(snapshot, master)
+        or is_listed_twice(snapshot, master)
         or not all(is_downstream_of(snapshot, master, node) for node in choice.others)
         or any(map(has_leftovers, choice.nodes))
         or not all(is_held_as_diverged(node) and own_priority(node) == 0 for node in staying)
@@ -183,7 +185,7 @@ def require_no_rival(members: Members, snapshot: Snapshot) -> None:
 def require_reachable(snapshot: Snapshot, master: NodeView) -> None:
     """Fail if the chosen master is known only by a loopback address, while the Sentinels use real ones."""
     reported = [view.current for view in snapshot.monitoring_sentinels if view.current]
-    if is_loopback(master.address.host) and not any(is_loopback(address.host) for address in reported):
+    if is_loopback(snapshot.address_to_send(master.address).host) and not any(is_loopback(it.host) for it in reported):
         raise failure(
             "option_invalid",
             f"other hosts cannot reach the master at {master.address}, which is a loopback address",

@@ -34,7 +34,7 @@ from .._state.outage import unreachable_master
 from .advice import Advice
 from .announce import announce
 from .choice import Choice, choose, endangered, evaluate_candidate
-from .hellos import resets_lone_sentinel
+from .hellos import is_listed_twice, resets_sentinel
 from .holds import Holds, accepts_config_set, lock
 from .members import (
     follows,
@@ -141,11 +141,11 @@ class Recovery:
             self._roll_back()
             raise
         self._promote(order)
-        if not is_agreed_master(self._snapshot, self.choice.master):
-            snapshot = self._snapshot
-            if resets_lone_sentinel(snapshot):
+        snapshot, master = self._snapshot, self.choice.master
+        if not is_agreed_master(snapshot, master) or is_listed_twice(snapshot, master):
+            if resets_sentinel(snapshot, master):
                 self._repoint_before_reset()
-            self.unfinished.update(announce(self.job, snapshot, self.choice.master.address))
+            self.unfinished.update(announce(self.job, snapshot, master))
         self._close_the_rest(order)
         self._repoint_and_wait()
         if self._add_returned_masters():
@@ -155,8 +155,8 @@ class Recovery:
     def _repoint_before_reset(self) -> None:
         """Point the replicas that are safe to overwrite at the new master, ahead of a ``SENTINEL RESET``.
 
-        Announcing a master to a Sentinel without peers needs that reset, after which replicas can be discovered only
-        through the master. If the run were killed then, the next run would not find a replica that follows no master.
+        After that reset, replicas can be discovered only through the master. If the run were killed then, the next run
+        would not find a replica that follows no master.
         """
         self._refresh_and_list_unreachable_nodes()
         nodes, reported = self._evidence.nodes, set(self._reported_as_master)
@@ -178,7 +178,7 @@ class Recovery:
         pool, silent = self.job.pool, self.advice.members.silent
         if not silent:
             return False
-        # A lone Sentinel is reset by the announcement, and no longer lists them.
+        # A Sentinel that the announcement has reset no longer lists them.
         request = replace(self._request, nodes=(*self._request.nodes, *(node.address for node in silent)))
         masters = {pool.endpoint(it.address): it for it in members_of(*survey(pool, request)).answering if it.is_master}
         returned = [masters[place] for node in silent if (place := pool.endpoint(node.address)) in masters]
@@ -494,7 +494,8 @@ class Recovery:
             else "is told to follow"
         )
         self.job.say("follow", f"{node.address} {fate} {master.address}")
-        return [_replicaof(master.address), *KILL_CLIENTS, *self._restore_settings_commands(node)]
+        follow = _replicaof(self._snapshot.address_to_send(master.address))
+        return [follow, *KILL_CLIENTS, *self._restore_settings_commands(node)]
 
     def _restore_settings_commands(self, node: NodeView) -> list[RedisCommand]:
         if not has_leftovers(node):

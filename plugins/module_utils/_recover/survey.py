@@ -15,6 +15,7 @@ from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
+from .._client.loopback import locate_linked
 from .._client.pool import ConnectionPool
 from .._client.snapshots import snapshot_of, take_snapshot
 from .._client.views import ask_node, ask_sentinel, ask_settings, error_fields, master_count
@@ -58,7 +59,7 @@ def survey(pool: ConnectionPool, request: RecoverRequest) -> tuple[Snapshot, lis
         {pool.endpoint(place) for node in listed.nodes for place in listed.aliases(node.address)},
     )
     while True:
-        leads = (_normalize_address(pool, reported, place) for place in _replication_peers(nodes))
+        leads = (_normalize_address(pool, reported, place) for place in _replication_peers(pool, nodes))
         further = {pool.endpoint(place): place for place in (*leads, *named) if pool.endpoint(place) not in asked}
         if not further:
             break
@@ -114,11 +115,15 @@ def _normalize_address(pool: ConnectionPool, reported: Address, address: Address
     return Address(address.host if is_name(reported) else pool.resolve(address.host), address.port or reported.port)
 
 
-def _replication_peers(nodes: Iterable[NodeView]) -> list[Address]:
+def _replication_peers(pool: ConnectionPool, nodes: Iterable[NodeView]) -> list[Address]:
     """Return the addresses of the masters and replicas in these nodes' ``INFO replication``."""
-    found = [master_address_of(node) for node in nodes]
-    found += [place.address for node in nodes if node.replication for place in node.replication.attached]
-    return [address for address in found if address is not None and address.port > CLOSED_PORT]
+    found = []
+    for node in nodes:
+        attached = [place.address for place in node.replication.attached] if node.replication else []
+        links = [it for it in (master_address_of(node), *attached) if it is not None and it.port > CLOSED_PORT]
+        locate_linked(pool, node.address, links)
+        found += links
+    return found
 
 
 def _node_view(address: Address, answer: NodeView | ServerError) -> NodeView:

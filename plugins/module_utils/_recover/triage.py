@@ -44,6 +44,7 @@ from .choice import (
 )
 from .compare import compare
 from .evidence import Compared, Evidence
+from .hellos import is_listed_twice
 from .holds import Holds, accepts_config_set, lock
 from .members import (
     follows_itself,
@@ -185,7 +186,7 @@ class Triage:
     @property
     def advice(self) -> Advice:
         options = self.job.pool.options
-        reach, outage = options.reachable, self.outage(self.choice())
+        reach, outage = self.job.pool.reachable, self.outage(self.choice())
         return Advice(
             self.evidence, self.members, self.request, options.sentinels, reach, self.job.rewrite_config, outage
         )
@@ -240,7 +241,9 @@ class Triage:
         The result is empty if there are none, or if the run has to act anyway, for example because ``target`` is set.
         """
         is_unfinished = any(has_leftovers(node) and node.address not in self._fenced for node in self.evidence.nodes)
-        if self.request.target or self.members.doubtful or is_unfinished:
+        master = self.evidence.agreed_master
+        is_doomed = master is not None and is_listed_twice(self.evidence.snapshot, master)
+        if self.request.target or self.members.doubtful or is_unfinished or is_doomed:
             return {}
         return healing(self.evidence, self.request.keep_diverged)
 
@@ -343,7 +346,9 @@ class Triage:
             is_free = node.address in detached and follows_itself(evidence.snapshot, node) and not is_held(node)
             if is_free and (master := master_to_return_to(evidence, detached[node.address])):
                 try:
-                    point_to(self.job.pool.node(node.address), master, is_master=False)
+                    point_to(
+                        self.job.pool.node(node.address), evidence.snapshot.address_to_send(master), is_master=False
+                    )
                 except ServerError as error:
                     self.job.note(
                         warning(

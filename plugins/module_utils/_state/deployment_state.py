@@ -69,7 +69,7 @@ class DeploymentState:
 def deployment_state(snapshot: Snapshot) -> DeploymentState:
     """Return the state of the deployment in a snapshot."""
     named = {snapshot.identity(it.current): it.current for it in snapshot.monitoring_sentinels if it.current}
-    reported, masters = tuple(named.values()), _masters(snapshot)
+    reported, masters = tuple(map(snapshot.address_to_send, named.values())), _masters(snapshot)
     situation, headline = _in_failover(snapshot) or _situation(snapshot, masters, reported)
     return DeploymentState(situation, headline, masters, reported)
 

@@ -141,7 +141,7 @@ def assess_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Eligibility]
     known: dict[Address, Address] = {}
     for view in snapshot.monitoring_sentinels:
         for entry in view.replicas:
-            known.setdefault(snapshot.identity(entry.address), entry.address)
+            known.setdefault(snapshot.identity(entry.address), snapshot.address_to_send(entry.address))
     if snapshot.master_address is not None:
         foreign.add(snapshot.identity(snapshot.master_address))
     listed = [

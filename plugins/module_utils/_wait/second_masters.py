@@ -43,7 +43,11 @@ def _master_of_the_majority(snapshot: Snapshot) -> Address | None:
     epoch = max(entry.config_epoch for entry, _named in entries)
     named = [address for entry, address in entries if entry.config_epoch == epoch]
     agree = all(snapshot.same(named[0], other) for other in named)
-    return named[0] if agree and 2 * len(named) > len(snapshot.present_sentinels) else None
+    return (
+        snapshot.address_to_send(named[0])
+        if named[0] and agree and 2 * len(named) > len(snapshot.present_sentinels)
+        else None
+    )
 
 
 def _came_back_as_second_master(node: NodeView, master: NodeView) -> bool:

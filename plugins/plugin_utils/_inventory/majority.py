@@ -12,7 +12,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
 from ...module_utils._model.address import Address
-from ...module_utils._model.snapshot import SentinelView
+from ...module_utils._model.snapshot import SentinelView, is_loopback
 
 
 @dataclass(frozen=True)
@@ -71,7 +71,7 @@ def agreement(master_name: str, views: Sequence[SentinelView], identity: Callabl
     most = max(votes.values(), key=len, default=[])
     return Agreement(
         master_name=master_name,
-        master=most[0] if len(most) > len(voters) // 2 else None,
+        master=min(most, key=lambda it: is_loopback(it.host)) if len(most) > len(voters) // 2 else None,
         named_by=len(most),
         asked=len(voters),
         answered=sum(view.reachable for view in views),

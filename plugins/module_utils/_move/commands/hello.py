@@ -11,10 +11,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ..._client.connection import as_pattern
 from ..._client.pool import Message
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
-from ..._model.hello import NoRoute, Route, Routes, routes_to
+from ..._model.errors import ServerError
+from ..._model.hello import NoRoute, Route, Routes, lists_at_own_loopback, routes_to
+from ..._model.notes import warning
 from ..._plan.plan import Plan
 from ..context import Run
 from ..queries.sentinels import (
@@ -151,3 +154,21 @@ def announce_anew(run: Run, master: Address, after_epoch: int) -> tuple[int, tup
     if poll.undecided() or any(reply.entry.config_epoch >= epoch for reply in poll.replies.values()):
         return epoch, ()
     return epoch, publish_hello(run, {address: routes[address] for address in poll.replies}, epoch, master)
+
+
+def forget_loopback_rows(run: Run, master: Address) -> None:
+    """Reset each Sentinel that listed the new master as a replica at its own loopback address.
+
+    It has learned the real address, and keeps the other one as a replica. Within 20 s it would "convert" that replica,
+    and the master would follow itself.
+    """
+    name = run.request.master_name
+    for view in run.snapshot.monitoring_sentinels:
+        if lists_at_own_loopback(run.snapshot, view, master):
+            try:
+                run.pool.sentinel(view.address).query("SENTINEL", "RESET", as_pattern(name))
+            except ServerError as error:
+                text = f"Sentinel {view.address} may make {master} a replica of itself, and was not reset ({error.message})"
+                run.note(warning(f"{text}: send it SENTINEL RESET {name} at once"))
+            else:
+                run.note(f"Sentinel {view.address} was reset, because it also listed {master} at a loopback address")

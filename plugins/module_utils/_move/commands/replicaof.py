@@ -56,7 +56,7 @@ def let_follow(run: Run, address: Address, before: Replication, master: Address)
     if not before.is_master and run.same_now(before.master, master):
         run.timeline.add(EntryKind.FOLLOWING, address, f"{address} follows {master} already")
         return
-    client = run.pool.node(address)
+    client, master = run.pool.node(address), run.snapshot.address_to_send(master)
     try:
         if before.is_master:
             _demote_stray(run, address, master)

@@ -92,7 +92,7 @@ def demote_if_replaced(run: Run, master: Address, poll: SentinelPoll) -> bool:
         )
         return True
     try:
-        point_to(run.pool.node(master), other, is_master=True)
+        point_to(run.pool.node(master), run.snapshot.address_to_send(other), is_master=True)
     except ServerError as error:
         # Perhaps only the answer is lost.
         if role(run, master) != "replica":

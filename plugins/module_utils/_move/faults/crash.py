@@ -233,6 +233,7 @@ def demote_if_restarted(run: Run, replica: Address, master: Address) -> None:
             " it resyncs"
         )
         run.demoted_after_restart += (replica,)
+        master = run.snapshot.address_to_send(master)
         try:
             run.pool.node(replica).execute_once("REPLICAOF", master.host, master.port)
         except ServerError as error:

@@ -168,7 +168,8 @@ def _demote_once(
             wait_applied(
                 run, (plan.replica_to_promote, *plan.other_candidates), reached, run.clock.now_s() + LATE_BYTES_WAIT_S
             )
-        return fence.demote(plan.replica_to_promote, run.request.rewrite_config, release, ask_replica), answers
+        new_master = run.snapshot.address_to_send(plan.replica_to_promote)
+        return fence.demote(new_master, run.request.rewrite_config, release, ask_replica), answers
     except ReplyError as error:
         if fence.demoted:
             raise demotion_in_doubt(

@@ -42,7 +42,8 @@ def repair(run: Run, repairs: Sequence[Repair]) -> None:
             try:
                 if it.follow is not None:
                     _refuse_if_moved(run, it.address, it.follow)
-                    client.execute_once("REPLICAOF", it.follow.host, it.follow.port)
+                    master = run.snapshot.address_to_send(it.follow)
+                    client.execute_once("REPLICAOF", master.host, master.port)
                 else:
                     client.transact(*(("CONFIG", "SET", name, value) for name, value in it.settings))
                 run.record.add_repair(str(it))

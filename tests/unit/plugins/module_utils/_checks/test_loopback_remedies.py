@@ -18,6 +18,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.takeover
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.condition import Condition
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.profile import Profile
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Role
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import Snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.hellos import steps_without_hellos
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.members import Members
@@ -91,3 +92,22 @@ def test_wrong_announced_port_keeps_its_own_remedy_on_loopback() -> None:
     seen = replace(first_monitors(LOCAL), nodes=(master_node(LOCAL, profile=profile), replica_node(R, profile=profile)))
     (found,) = compare(seen, R).differences
     assert "CONFIG SET replica-announce-port 6379" in found.remedy
+
+
+@pytest.mark.parametrize("is_remote", [False, True])
+def test_loopback_master_is_a_warning_and_is_refused_only_from_another_host(is_remote: bool) -> None:
+    seen = replace(first_monitors(LOCAL), remote_loopbacks=frozenset([LOCAL] * is_remote))
+    (warned,), (agreed,) = check_duplicate_addresses(seen), check_sentinels_agree(seen)
+    assert (warned.status, REPOINT in warned.remedy) == ("warning", True)
+    assert (agreed.status, REPOINT in agreed.remedy) == (("critical", True) if is_remote else ("ok", False))
+
+
+@pytest.mark.parametrize(("followed", "sent"), [(OM, OM), (LOCAL, LOCAL)], ids=["other hosts", "one host"])
+def test_replicas_show_the_address_to_send_if_every_sentinel_monitors_loopback(
+    followed: Address, sent: Address
+) -> None:
+    alone = sentinel_view(L0, master=master_entry(address=LOCAL), current=LOCAL, replicas=(replica_entry(R),))
+    replica = replica_node(R, role=Role("replica", 1000, followed, "connected"))
+    seen = snapshot([alone], [master_node(LOCAL), replica], identities={OM: LOCAL})
+    assert seen.address_to_send(LOCAL) == sent
+    assert check_duplicate_addresses(seen)[0].status == ("ok" if sent == LOCAL else "warning")

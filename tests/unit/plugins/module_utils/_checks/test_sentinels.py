@@ -130,8 +130,7 @@ CASES = [
         "These are several addresses of one server (one run id). For each Sentinel that does not report 10.0.0.1:6379,"
         " one at a time: stop it, put 10.0.0.1 6379 into the `sentinel monitor` line of mymaster in its file, delete"
         " that master's `sentinel known-replica` lines, and start it. If it cannot reach that address, map its own to"
-        " 10.0.0.1:6379 in address_map instead, and name that Sentinel last in sentinels: nodes are told to follow"
-        " the address that the first one reports.",
+        " 10.0.0.1:6379 in address_map instead.",
     ),
     Case(
         "another epoch",

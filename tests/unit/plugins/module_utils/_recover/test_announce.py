@@ -93,6 +93,6 @@ def test_announcing_real_master_after_temporary_one_waits_for_sentinel_scripts(
     sentinel = DoubtingSentinel(script_s)
     job = Job(ScriptedFleet([L0], {L0: sentinel}), sentinel, False, 60)
     seen = snapshot([sentinel_view(L0, master=master_entry(client_reconfig_script=script_s > 0))])
-    assert announce(job, seen, OM) == {}
+    assert announce(job, seen, seen.node(OM)) == {}
     assert list(sentinel.heard_s.items()) == [(R.host, 0), (OM.host, back_s)]
     assert len(warnings_of({"notes": job.notes})) == warnings

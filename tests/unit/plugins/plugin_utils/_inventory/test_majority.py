@@ -90,3 +90,8 @@ def test_message_says_when_all_sentinels_are_unreachable() -> None:
     assert vote(dead(L0), dead(L1)).reason == (
         f"Every Sentinel query failed for the master {NAME}. Sentinel {L0}: Connection refused; Sentinel {L1}: Connection refused."
     )
+
+
+def test_master_is_named_by_its_real_address_although_the_first_sentinel_reports_loopback() -> None:
+    views = [naming(L0, Address("127.0.0.1", OM.port)), naming(L1, OM), naming(L2, OM)]
+    assert agreement(NAME, views, lambda _address: OM).master == OM
