@@ -26,7 +26,7 @@ from lab import LabError, find_server
 
 def main(words: Sequence[str]) -> int:
     parser = argparse.ArgumentParser(prog="bench.outages", description=__doc__)
-    add_options(parser, seeds="1-150", servers=SERVERS, jobs=24, out=Path(".cache/outages"))
+    add_options(parser, seeds="1-190", servers=SERVERS, jobs=24, out=Path(".cache/outages"))
     parser.add_argument("--against", metavar="COMMIT", help="try the recover and the status of this commit")
     parser.add_argument("--in-doubt", action="store_true", help="only the seeds with lost links or a living master")
     options = parser.parse_args(words)

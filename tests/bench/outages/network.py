@@ -19,6 +19,9 @@ from lab.servers.deployment import TEMPORARY_VARIABLES
 
 ADDRESSES = ("127.0.0.11", "127.0.0.12", "127.0.0.13")
 """Those of the three hosts. The operator and the application connect from 127.0.0.1."""
+REAL_ADDRESSES = ("198.51.100.11", "198.51.100.12", "198.51.100.13")
+"""The same for outages in which it matters whether an address is loopback."""
+SECOND_ADDRESSES = ("198.51.100.21", "198.51.100.22", "198.51.100.23")
 NAMES = ("host0.test", "host1.test", "host2.test")
 _UNSHARE = ("unshare", "--map-root-user", "--net", "--mount")
 _Result = TypeVar("_Result")
@@ -53,6 +56,8 @@ def _serve(path: str) -> None:
     exchange = Path(path)
     _own_folder = exchange.parent
     _run("ip", "link", "set", "lo", "up")
+    for address in (*REAL_ADDRESSES, *SECOND_ADDRESSES):
+        _run("ip", "address", "add", f"{address}/32", "dev", "lo")
     resolve(NAMES)
     _run("mount", "--bind", str(_own_folder / "hosts"), "/etc/hosts")
     exchange.write_bytes(pickle.dumps(pickle.loads(exchange.read_bytes())()))

@@ -24,6 +24,7 @@ ByNode = Mapping[str, Writes]
 KINDS = (
     "worse",
     "green loss",
+    "master fell",
     "extra loss",
     "unsaid loss",
     "unsaid cost",
@@ -78,6 +79,7 @@ class Record:
         periods_s: When the time without writes is counted: after the operator's arrival, and after the master's death.
         runs: The commands. The control has none.
         is_abandoned: Whether the operator left no master, so that the control's repair was made afterwards.
+        has_fallen: Whether the master did not stay after a green run.
     """
 
     first: ByNode
@@ -88,6 +90,7 @@ class Record:
     periods_s: Sequence[tuple[float, float]]
     runs: Sequence[Run] = ()
     is_abandoned: bool = False
+    has_fallen: bool = False
 
 
 @dataclass(frozen=True)
@@ -131,6 +134,8 @@ def judge(record: Record, plan: Plan) -> Verdict:
     free |= _union(writes for node, writes in record.last.items() if node not in held)
     checks = (_of_suggestion, _of_claims, _of_rules)
     findings = [it for run in runs if run.module == "recover" for check in checks for it in check(run, record)]
+    if record.has_fallen:
+        findings.append(("master fell", f"within {plan.stays_s:.0f} s of: {runs[-1].result['msg']}"))
     if plan.heals and runs and runs[0].held:
         findings.append(("needless hold", f"{runs[0].held}"))
     if plan.operator == "follows" and runs and (held or runs[-1].result.get("failed")):

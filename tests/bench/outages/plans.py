@@ -39,13 +39,15 @@ class Plan:
         loads_slowly: Whether a node needs seconds for its files. Only from Redis 7.0 on does it answer meanwhile.
         reading_s: How long the operator reads a refusal. Within 20 s Sentinel demotes a second master.
         watch_s: How long after the operator's arrival the master dies.
+        stays_s: How long the master is watched after a green run, at least.
         operator: Whether the commands that `recover` prints are followed, its first result is ignored, its plan is
             declined, or only `status` is followed.
         heals: Whether Redis and Sentinel need no help, so that no hold may stay.
         trait: What is special about the deployment or its data: see `TRAITS`.
         is_in_doubt: Whether replacing the master may cost writes that it still has: see `DOUBTS`.
         repair: What the control does on arrival. So does every operator at the end, if there is still no master.
-        hosts: "addresses" or "names" if the hosts need a network of their own, and are known by these.
+        hosts: "addresses" or "names" if the hosts need a network of their own, and are known by these. With "two
+            addresses", none is loopback, and each node listens on a second one. The first node also has 127.0.0.1.
         master_loads_s: How long the first master needs for its files, if `loads_slowly`.
         needs_no_help: Whether Sentinel can act and the replicas are current: see `CRASHES`.
         options: Further options of `recover` in the operator's inventory.
@@ -62,6 +64,7 @@ class Plan:
     down_after_ms: int = 5000
     reading_s: float = 0.0
     watch_s: float = 45.0
+    stays_s: float = 40.0
     operator: str = "follows"
     heals: bool = False
     trait: str = ""
@@ -303,6 +306,29 @@ def host_crashes(random: Random) -> list[Step]:
     return [Step("crash_host", random.randint(20, 60)), _between(random, 1, 12), ARRIVAL]
 
 
+def _loses_successor(random: Random, dead: int, doubled: int) -> list[Step]:
+    """The master's host dies. The replica that is listed twice is as fresh as the other one, or the only current one."""
+    other = next(host for host in HOSTS if host not in (dead, doubled))
+    lag = [Step("cut_link", other)] * (random.random() < 0.7)
+    return [*lag, Step("write", random.randint(5, 80)), Step("idle", 0.5), Step("cut_power", dead)]
+
+
+def replica_is_listed_twice(random: Random) -> list[Step]:
+    doubled = random.choice((1, 2))
+    return [Step("announce_twice", doubled), *_loses_successor(random, 0, doubled)]
+
+
+def former_master_is_listed_twice(random: Random) -> list[Step]:
+    successor = random.choice((1, 2))
+    return [Step("hand_over", successor), Step("announce_twice", 0), *_loses_successor(random, successor, 0)]
+
+
+def sentinel_monitored_loopback(random: Random) -> list[Step]:
+    """After a switchover, that Sentinel lists the former master as 127.0.0.1 and at its real address."""
+    successor = random.choice((1, 2))
+    return [Step("monitor_loopback", 0), Step("hand_over", successor), *_loses_successor(random, successor, 0)]
+
+
 HEALING = (master_stalls, master_restarts, replica_restarts, old_master_returns, master_is_cut_off)
 RESTARTING = (host_reboots, master_restarts_soon, master_boots_last, cache_restarts, one_of_two_restarts)
 """The master returns before Sentinels with the default `down-after-milliseconds` replace it."""
@@ -387,6 +413,11 @@ CRASHES: tuple[tuple[Kind, dict[str, Any]], ...] = (
 """The outages that Sentinel ends without a loss. Their control does nothing, and each is played on every server."""
 CRASH_SEEDS = range(SLOW_SEEDS.stop, SLOW_SEEDS.stop + len(SERVERS) * len(CRASHES))
 
+DOUBLE_ROWS = (replica_is_listed_twice, former_master_is_listed_twice, sentinel_monitored_loopback)
+"""The outages in which a Sentinel lists the best replica twice, and has no quorum."""
+_DOUBLE_ROW = {"hosts": "two addresses", "quorum": 3, "down_after_ms": 5000, "operator": "follows", "watch_s": 75.0}
+DOUBLE_ROW_SEEDS = range(151, 191)
+
 
 def _usual_kind(seed: int) -> Kind | None:
     return KINDS[seed % len(KINDS)] if (seed - 1) % 100 < ROUNDS * len(KINDS) else None
@@ -397,6 +428,8 @@ def _kind_and_settings(seed: int) -> tuple[Kind, dict[str, Any]]:
         return SLOW_DATA[SLOW_SEEDS.index(seed) % len(SLOW_DATA)]
     if seed in CRASH_SEEDS:
         return CRASHES[CRASH_SEEDS.index(seed) % len(CRASHES)]
+    if seed in DOUBLE_ROW_SEEDS:
+        return DOUBLE_ROWS[seed % len(DOUBLE_ROWS)], _DOUBLE_ROW
     if kind := _usual_kind(seed):
         return kind, SETTINGS_BY_KIND.get(kind.__name__, {})
     return DOUBTS[sum(_usual_kind(earlier) is None for earlier in range(1, seed)) % len(DOUBTS)]

@@ -19,7 +19,7 @@ from pathlib import Path
 
 import redis
 
-from bench.outages.network import ADDRESSES, NAMES, resolve, set_firewall
+from bench.outages.network import ADDRESSES, NAMES, REAL_ADDRESSES, SECOND_ADDRESSES, resolve, set_firewall
 from bench.outages.plans import LOADS_S, Plan, Step
 from lab import Deployment, Process, find_server
 from lab.faults.outages import clog_replication, crashing_before_fsync, slow_down_saving
@@ -90,9 +90,10 @@ class Application:
             assert self._client
             return str(self._client.client_info()["addr"]).rpartition(":")[2]
 
-    def idle(self, seconds: float) -> None:
+    @contextmanager
+    def paused(self) -> Iterator[None]:
         with self._lock:
-            time.sleep(seconds)
+            yield
 
     def write(self) -> bool:
         with self._lock:
@@ -140,6 +141,8 @@ def deployment_of(plan: Plan) -> Deployment:
         found = ["repl-backlog-size 1mb", *["repl-diskless-sync yes", "repl-diskless-sync-delay 5"] * is_since_7]
         found += ["min-replicas-to-write 1"] * (plan.trait == "min-replicas")
         found += [f"replica-announce-ip {place.host}"] * (plan.hosts == "names")
+        if plan.hosts == "two addresses":
+            found.append(f"bind {place.host} {SECOND_ADDRESSES[place.index]}{' 127.0.0.1' * (place.index == 0)}")
         if plan.persistence == "append-only":
             return [*found, "appendonly yes"]
         return [*found, "save 3600 1"] if _saves(plan, place.index) else found
@@ -155,7 +158,7 @@ def deployment_of(plan: Plan) -> Deployment:
         down_after_ms=plan.down_after_ms,
         node_config=lines,
         sentinel_config=sentinel_lines,
-        host={"names": NAMES, "addresses": ADDRESSES}.get(plan.hosts, "127.0.0.1"),
+        host={"names": NAMES, "addresses": ADDRESSES, "two addresses": REAL_ADDRESSES}.get(plan.hosts, "127.0.0.1"),
     )
 
 
@@ -220,7 +223,8 @@ class Stage:
 
     def idle(self, seconds: float) -> None:
         """Wait, without writes."""
-        self.application.idle(seconds)
+        with self.application.paused():
+            time.sleep(seconds)
 
     def write(self, count: int) -> None:
         for _number in range(count):
@@ -360,6 +364,52 @@ class Stage:
     def force_failover(self, host: int) -> None:
         self._sentinels[host].command("SENTINEL", "FAILOVER", NAME)
         self.deployment.wait_for(lambda: self.application.master() is not self.nodes[0], 60, "the promotion")
+
+    def _wait_until_listed(self, host: str, node: Process, sentinels: Iterable[Process]) -> None:
+        def is_listed(sentinel: Process) -> bool:
+            rows = [dict(zip(it[::2], it[1::2], strict=True)) for it in sentinel.command("SENTINEL", "REPLICAS", NAME)]
+            return any(row["name"] == f"{host}:{node.port}" and row["runid"] for row in rows)
+
+        self.deployment.wait_for(lambda: all(map(is_listed, sentinels)), 60, f"the Sentinels to list {host}")
+
+    def announce_twice(self, host: int) -> None:
+        """A replica announces its second address for a while. Sentinel forgets neither."""
+        node = self.nodes[host]
+        for address in (SECOND_ADDRESSES[host], node.host):
+            node.command("CONFIG", "SET", "replica-announce-ip", address)
+            node.command("CLIENT", "KILL", "TYPE", "master")
+            self._wait_until_listed(address, node, self._sentinels)
+        self.deployment.wait_for(lambda: node.command("ROLE")[3] == "connected", 60, "the link")
+
+    def monitor_loopback(self, host: int) -> None:
+        sentinel, master = self._sentinels[host], self.nodes[host]
+        sentinel.stop()
+        monitor = f"sentinel monitor {NAME} "
+        text = sentinel.config_path.read_text().replace(f"{monitor}{master.host}", f"{monitor}127.0.0.1")
+        sentinel.config_path.write_text(f"{text}\nsentinel announce-ip {sentinel.host}\n")
+        sentinel.start()
+        for replica in self.deployment.replicas():
+            self._wait_until_listed(replica.host, replica, [sentinel])
+
+    def hand_over(self, host: int) -> None:
+        """Move the master without a loss, and tell the Sentinels as one of them would."""
+        old, new = self.nodes[0], self.nodes[host]
+        with self.application.paused():
+            offset = info(old)["master_repl_offset"]
+            self.deployment.wait_for(lambda: info(new)["master_repl_offset"] >= offset, 30, "the last write")
+            new.command("REPLICAOF", "NO", "ONE")
+            for node in self.nodes:
+                if node is not new:
+                    node.command("REPLICAOF", new.host, new.port)
+                node.command("CONFIG", "REWRITE")
+            for sentinel in self._sentinels:
+                row = sentinel.command("SENTINEL", "SENTINELS", NAME)[0]
+                speaker = dict(zip(row[::2], row[1::2], strict=True))
+                hello = f"{speaker['ip']},{speaker['port']},{speaker['runid']},1,{NAME},{new.host},{new.port},1"
+                sentinel.command("PUBLISH", "__sentinel__:hello", hello)
+        for node in self.deployment.replicas():
+            self._wait_until_listed(node.host, node, self._sentinels)
+            self.deployment.wait_for(lambda node=node: node.command("ROLE")[3] == "connected", 60, "the link")
 
     def serving(self) -> Process | None:
         """The master to which the Sentinels lead clients, if it runs."""

@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 import shutil
 import time
+from collections.abc import Sequence
 from dataclasses import asdict, replace
 from functools import partial
 from pathlib import Path
@@ -16,7 +17,7 @@ import redis
 
 from bench.outages.network import in_own_network
 from bench.outages.operators import Operator
-from bench.outages.oracle import Record, Verdict, Writes, judge
+from bench.outages.oracle import Record, Run, Verdict, Writes, judge
 from bench.outages.plans import Plan
 from bench.outages.stage import Stage, deployment_of, overwrites_s
 from lab import LabError
@@ -62,7 +63,9 @@ def _observe(stage: Stage, plan: Plan, operator: Operator | None) -> Record:
         stage.play(plan.steps)
         looked_s, first, arrived_s = time.time(), stage.readable(), time.time()
         is_abandoned = _attend(stage, plan, operator, first, arrived_s)
-        time.sleep(max(min(REJOIN_S, plan.watch_s), arrived_s + plan.watch_s - time.time()))
+        calm_until_s = max(time.time() + min(REJOIN_S, plan.watch_s), arrived_s + plan.watch_s)
+        has_fallen = bool(operator) and _falls_after_green_run(stage, plan, operator.runs)
+        time.sleep(max(0.0, calm_until_s - time.time()))
         died_s = time.time() - arrived_s
         # A control that leaves a host down would meet a second death with fewer servers than the operator.
         if not plan.needs_no_help:
@@ -86,7 +89,19 @@ def _observe(stage: Stage, plan: Plan, operator: Operator | None) -> Record:
         runs[:1] = [replace(run, before=first) for run in runs[:1]]
     serving, periods_s = stage.serving(), _periods_s(plan, died_s)
     address = serving.address if serving else None
-    return Record(first, doomed, last, acknowledged_s, address, periods_s, runs, is_abandoned)
+    return Record(first, doomed, last, acknowledged_s, address, periods_s, runs, is_abandoned, has_fallen)
+
+
+def _falls_after_green_run(stage: Stage, plan: Plan, runs: Sequence[Run]) -> bool:
+    """Watch the master that a green `recover` has left. Return whether it is demoted, or none serves in the end."""
+    if not runs or runs[-1].result.get("outcome") not in ("switched", "unchanged"):
+        return False
+    master, end_s = stage.serving(), time.time() + plan.stays_s
+    while time.time() < end_s:
+        if master and stage.deployment.roles()[master] == "slave":
+            return True
+        time.sleep(0.5)
+    return stage.serving() is None
 
 
 def _periods_s(plan: Plan, died_s: float) -> list[tuple[float, float]]:

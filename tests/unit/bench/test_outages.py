@@ -58,6 +58,7 @@ def record(held: tuple[str, ...] = (), promotable: tuple[str, ...] = (), **resul
         (record(lossless=True), {}, ["untrue"]),
         (record(nodes=[{"address": B, "covered": True}]), {}, ["untrue"]),
         (record((B,)), {}, []),
+        (replace(record(), has_fallen=True), {}, ["master fell"]),
         (record((B,), (B,)), {}, ["promotable"]),
         (record((B,)), {"heals": True}, ["needless hold"]),
         (record((B,)), {"operator": "follows"}, ["not whole"]),
