@@ -77,6 +77,14 @@ options:
         every C(repl-ping-replica-period), ten seconds by default.
     type: float
     default: 30.0
+  strategy:
+    description:
+      - The O(redis_ha.sentinel.failover#module:strategy) of the coming switchover, so that O(phase=before) checks what
+        that switchover needs. V(plain) is checked like V(auto).
+    type: str
+    choices: [auto, fenced, coordinated, plain]
+    default: auto
+    version_added: 2.0.0
   baseline:
     description:
       - The RV(snapshot) from a run before the switchover. With O(phase=after), it enables the checks that compare the
@@ -196,6 +204,15 @@ checks:
       differences: []
       servers: []
       caused_by: ""
+failback_waivers:
+  description:
+    - The checks that a failback to the present master must waive, because that node differs from a replica already.
+    - Always empty with O(phase=after).
+  returned: success
+  type: list
+  elements: str
+  version_added: 2.0.0
+  sample: [takeover_settings]
 promotion_blockers:
   description:
     - What keeps replicas from being promoted until they are repaired, such as a C(maxmemory) below the size of the
@@ -282,7 +299,7 @@ from ..module_utils._client.clock import Clock
 from ..module_utils._client.polling import polling_loop
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshots import take_snapshot
-from ..module_utils._health.blockers import list_promotion_blockers
+from ..module_utils._health.blockers import list_failback_waivers, list_promotion_blockers
 from ..module_utils._health.main import connected_clients, examine, is_healthy, may_recover
 from ..module_utils._health.probes import probed_context, save_role, save_sentinel_configs
 from ..module_utils._info.output import deployment_view, require_master
@@ -313,6 +330,7 @@ def _gather(pool: ConnectionPool, params: Mapping[str, Any], baseline: Baseline 
         max_lag_bytes=params["max_lag_bytes"],
         max_info_age_s=params["max_info_age"],
         max_link_silence_s=params["max_link_silence"],
+        strategy=params["strategy"],
     )
     known = unmasked(baseline, snapshot) if baseline else None
     return probed_context(pool, snapshot, clock, params["phase"], thresholds, known)
@@ -342,6 +360,7 @@ def check_health(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     return {
         "changed": writes,
         "clients": connected_clients(context),
+        "failback_waivers": list_failback_waivers(context),
         "promotion_blockers": list_promotion_blockers(context),
         **_result(checks, context.snapshot, clock),
     }

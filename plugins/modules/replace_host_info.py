@@ -54,6 +54,7 @@ options:
   accept_loss:
     description:
       - Accept new servers that hold data, as O(redis_ha.sentinel.replica#module:accept_loss) does.
+      - With O(compare), also accept a new replica that lacks data, or would lose some as the master.
     type: bool
     default: false
   rewrite_config:

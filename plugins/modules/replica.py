@@ -54,6 +54,7 @@ options:
   accept_loss:
     description:
       - Attach the server even if it holds data, has replicas, or belongs to another deployment. Its data is deleted.
+      - Also attach a server that lacks a module whose commands the master has run.
     type: bool
     default: false
   min_replicas:

@@ -11,7 +11,12 @@ from typing import Any
 import jinja2
 import pytest
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import CHANGING, followed
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import (
+    CHANGING,
+    ROLES,
+    followed,
+    short_names,
+)
 from jinja2.sandbox import ImmutableSandboxedEnvironment
 
 from lab.awx.jobs import CREDENTIAL_TYPES, TEMPLATES, WORKFLOWS, api_launch_variables, survey_answers
@@ -55,6 +60,17 @@ def test_surveys_ask_only_supported_variables_and_include_report_deadline_and_wa
     assert asked >= {"history_file", "report_directory", "report_title"}
     assert name == "recover" or "not_after" in asked, "only an outage has no deadline"
     assert name in ("recover", "cordon", "forget") or asked & {"waivers", "rolling_waivers"}, "only these run no checks"
+
+
+@pytest.mark.parametrize(
+    "name", [*(name for name, role in CHANGING.items() if ROLES[role].move), "workflow", "switchover"]
+)
+def test_surveys_can_give_each_consent_that_a_refusal_names(name: str) -> None:
+    role, short = CHANGING.get(name, "failover"), short_names()
+    asked = {question["variable"] for question in SURVEYS[name]["spec"]}
+    variables = (f"{role}_{ROLES[role].move[option]}" for option in ("accept_loss", "strategy"))
+    assert asked >= {short.get(variable, variable) for variable in variables}
+    assert asked & {"waivers", f"{role}_waivers"}
 
 
 @pytest.mark.parametrize("name", WORKFLOWS)

@@ -566,7 +566,7 @@ def test_workflow_survey_equals_failover_survey() -> None:
 
 
 def test_switchover_survey_is_short_subset_of_failover_survey() -> None:
-    assert len(survey("switchover")) <= 8
+    assert len(survey("switchover")) <= 11
     assert [question for question in survey("switchover") if question not in survey("failover")] == []
 
 

@@ -144,6 +144,7 @@ HEALTH: dict[str, dict[str, Any]] = {
     "max_lag_bytes": MOVE_OPTIONS["max_lag_bytes"].spec(),
     "max_info_age": {"type": "float", "default": 30.0},
     "max_link_silence": {"type": "float", "default": 30.0},
+    "strategy": MOVE_OPTIONS["strategy"].spec(),
     "baseline": {"type": "dict"},
     "check_config_writable": {"type": "bool", "default": False},
     "patience": {"type": "float", "default": 3.0},

@@ -18,9 +18,12 @@ from .._model.wording import joined
 from .context import CheckContext
 from .difference import Difference, Pair, Weight
 from .spec import CheckSpec
+from .takeover.data import DATA
 
 CLOCKS_APART_MS = 1_000
 """Clock skew of this size gets a warning. Most applications set TTLs in whole seconds."""
+LOSS_AHEAD_MS = 5_000
+"""A clock that is further ahead cuts more off each TTL than applications can be expected to bear."""
 CLOCKS = "clocks"
 _CLOCK_SKEW_REMEDY_TEXT = (
     "Synchronize the clocks of the hosts (NTP) before the switchover. A clock jump can put a Sentinel into TILT mode,"
@@ -42,14 +45,16 @@ def clock_ahead_ms(replica: NodeView, master: NodeView) -> int | None:
 def compare_clocks(pair: Pair) -> Iterator[Difference]:
     """Report clock skew between a replica and its master.
 
-    It counts as harmful only if the master has keys with a TTL.
+    It counts as harmful only if the master has keys with a TTL, and as a loss if the replica is then far ahead.
     """
     ahead_ms = clock_ahead_ms(pair.replica, pair.master) or 0
     if abs(ahead_ms) >= CLOCKS_APART_MS:
-        weight = Weight.HARMFUL if _has_ttls(pair.master) else Weight.SLIGHT
+        check, weight = CLOCKS, Weight.SLIGHT
+        if _has_ttls(pair.master):
+            check, weight = (DATA, Weight.LOSS) if ahead_ms > LOSS_AHEAD_MS else (CLOCKS, Weight.HARMFUL)
         consequence = f"keys would expire that much too {'early' if ahead_ms > 0 else 'late'}"
         yield Difference(
-            CLOCKS, weight, "clock", "0 s", f"{ahead_ms / 1000:+.1f} s", consequence, _CLOCK_SKEW_REMEDY_TEXT
+            check, weight, "clock", "0 s", f"{ahead_ms / 1000:+.1f} s", consequence, _CLOCK_SKEW_REMEDY_TEXT
         )
 
 

@@ -8,8 +8,11 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from collections.abc import Collection
+
 from .._model.address import Address
-from .._model.finding import CRITICAL, WARNING, Check, finding, not_known, ok
+from .._model.finding import CRITICAL, WARNING, Check, critical, finding, not_known, ok, refusal
+from .._model.hints import WAIVE
 from .._model.identity import own_nodes
 from .._model.notes import no_config_file
 from .._model.snapshot import Snapshot
@@ -18,6 +21,8 @@ from .._state.markers import fenced_nodes, overridden_nodes
 from .._state.saving import (
     how_to_load_from_file,
     how_to_rewrite,
+    included_twice,
+    is_broken_by_rewrite,
     lacks_config_file,
     modules_from_arguments,
     with_loadmodule_step,
@@ -27,7 +32,7 @@ from .spec import CheckSpec
 
 FIRST_WITH_SAVE_ERRORS = (7, 0, 0)
 """Older Sentinels answer ``SENTINEL FLUSHCONFIG`` with OK even if they could not save."""
-FIRST_TO_FAIL_ON_INCLUDED_LINES = (7, 0, 0)
+FAILING_STARTS = ("included_users", "module_arguments")
 
 
 @CheckSpec(
@@ -69,13 +74,15 @@ def sentinel_cannot_save(sentinel: Address, error: str) -> Check:
     "From Redis 7.0 on, no included file has [a `user` or `loadmodule` line](../guides/redis-conf.md). Seen only "
     "on the node's own host.",
     before=385,
-    statuses=(WARNING,),
+    codes=("included_users",),
     warns_in_move=True,
+    waivable_in_move=True,
 )
 def check_included_users(context: CheckContext) -> list[Check]:
     return [
-        finding(
-            WARNING,
+        _failing_start(
+            context,
+            "included_users",
             f"{node.address} has {directive} lines in the included file {joined(files)}: a CONFIG REWRITE, as in a"
             f" switchover or failover, repeats them in {node.info.get('config_file')}, and then the node cannot start",
             f"On every node, delete the {directive} lines from the included files and send "
@@ -84,8 +91,7 @@ def check_included_users(context: CheckContext) -> list[Check]:
             * (directive == "user"),
         ).about(node.address)
         for node in context.nodes
-        if node.compatible_version >= FIRST_TO_FAIL_ON_INCLUDED_LINES
-        for directive, files in node.included.items()
+        for directive, files in included_twice(node).items()
     ] or [ok("no included file that can be read from here has a user or loadmodule line that prevents a restart")]
 
 
@@ -93,14 +99,16 @@ def check_included_users(context: CheckContext) -> list[Check]:
     "module_arguments",
     "From Redis 7.0 on, no node with a configuration file gets [modules on its command line]"
     "(../guides/containers.md#modules-on-the-command-line), as in the official Redis 8 image. Other start commands are "
-    "seen only on the node's own host, before its file is rewritten. This warning does not trigger `fail_on`.",
+    "seen only on the node's own host, before its file is rewritten. In `status` it is a warning, and does not trigger "
+    "`fail_on`.",
     before=386,
-    statuses=(WARNING,),
+    codes=("module_arguments",),
     warns_in_move=True,
+    waivable_in_move=True,
     is_advisory=True,
 )
 def check_module_arguments(context: CheckContext) -> list[Check]:
-    """Warn of modules that ``CONFIG REWRITE`` adds to the file although the start command loads them too.
+    """Find modules that ``CONFIG REWRITE`` adds to the file although the start command loads them too.
 
     A server that is told to load a module twice does not start.
     """
@@ -109,15 +117,31 @@ def check_module_arguments(context: CheckContext) -> list[Check]:
         if node.info.get("config_file") and (paths := modules_from_arguments(node)):
             nodes_by_paths.setdefault(paths, []).append(node.address)
     return [
-        finding(
-            WARNING,
+        _failing_start(
+            context,
+            "module_arguments",
             f"modules are loaded with --loadmodule on {joined(nodes)}. If a node can write its configuration file,"
             " every switchover, failover or CONFIG REWRITE adds them to it, and then the node cannot start again",
             "Load them only from the file. On one replica at a time, and on the master after a switchover: stop the"
-            f" node, and {how_to_load_from_file(paths)}",
+            f" node, and {how_to_load_from_file(paths)} The master's switchover needs the waiver, and so do nodes whose"
+            " files are read-only.",
         ).about(*nodes)
         for paths, nodes in nodes_by_paths.items()
     ] or [ok("no node with a configuration file is known to get modules on its command line")]
+
+
+def _failing_start(context: CheckContext, name: str, detail: str, remedy: str) -> Check:
+    """Return the finding for nodes that a switchover would keep from starting. In an outage it is only a warning."""
+    if context.snapshot.has_running_master:
+        return refusal(name, detail, f"{remedy} {WAIVE.format(check=name)}")
+    return finding(WARNING, detail, remedy)
+
+
+def failing_starts(snapshot: Snapshot, waivers: Collection[str]) -> list[Check]:
+    """Return the findings, unless waived, for nodes that could not start again after a switchover."""
+    context = CheckContext(snapshot)
+    found = critical([*check_included_users(context), *check_module_arguments(context)])
+    return [check for check in found if check.name not in waivers]
 
 
 @CheckSpec(
@@ -179,11 +203,13 @@ def role_changers(context: CheckContext, phase: str) -> list[Address]:
     """Return the nodes on which to test ``CONFIG REWRITE``: those whose role may change or has changed.
 
     This skips nodes without a configuration file, which another check reports. It also skips nodes whose current state
-    must not be saved: those with temporary settings from an interrupted run, and an old master that is still a master.
+    must not be saved: those with temporary settings from an interrupted run, an old master that is still a master, and
+    those that could not start afterwards.
 
     ``phase`` is "before" or "after" the switchover.
     """
     left = {*overridden_nodes(context.snapshot), *fenced_nodes(context.snapshot)}
+    left |= {node.address for node in context.nodes if is_broken_by_rewrite(node)}
     nodes = [node for node in context.nodes if node.address not in left and node.info.get("config_file")]
     if phase == AFTER:
         changed = [

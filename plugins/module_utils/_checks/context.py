@@ -16,6 +16,7 @@ from typing import Any, Callable, NamedTuple, TypeVar
 from .._model.address import Address
 from .._model.finding import Check
 from .._model.identity import own_nodes
+from .._model.move_options import AUTO
 from .._model.refusals import Refusals
 from .._model.replies import ClientRow, Replication
 from .._model.snapshot import NodeView, SentinelView, Snapshot
@@ -66,17 +67,18 @@ class ProbeResults:
 
 @dataclass(frozen=True)
 class Thresholds:
-    """The limits that the checks apply: options of ``health_check``."""
+    """The limits that the checks apply, and the strategy that they assume: options of ``health_check``."""
 
     min_sentinels: int | None = None
     min_fit_replicas: int = 1
     max_lag_bytes: int = 10 * 1024 * 1024
     max_info_age_s: float = 30.0
     max_link_silence_s: float = 30.0
+    strategy: str = AUTO
 
 
 class Forecast(NamedTuple):
-    """A prediction of what the ``failover`` module would do with its default options.
+    """A prediction of what the ``failover`` module would do with the given strategy, and otherwise its defaults.
 
     Attributes:
         would: The action, to end the sentence "the module would"; empty if it would refuse.
@@ -125,6 +127,11 @@ class CheckContext:
     def nodes(self) -> tuple[NodeView, ...]:
         """The reachable nodes of this deployment."""
         return tuple(node for node in own_nodes(self.snapshot) if node.reachable)
+
+    @property
+    def never_had_access(self) -> bool:
+        """Whether no node could be queried, neither now nor in the baseline, as with access to the Sentinels only."""
+        return not self.nodes and self.baseline is not None and not any(it.reachable for it in self.baseline.nodes)
 
     @property
     def failover_leaders(self) -> list[SentinelView]:

@@ -20,6 +20,7 @@ from .._model.command_line import Remedy
 from .._model.condition import Condition
 from .._model.errors import FailoverError, RefusedError
 from .._model.finding import CRITICAL, OK, Check
+from .._model.hints import GO_UNCHECKED
 from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import holds_data, own_nodes
 from .._model.request import Request
@@ -207,7 +208,7 @@ def diagnosed(snapshot: Snapshot, error: FailoverError, request: Request | None 
     message, remedy = error.message, error.remedy
     reasons = error.seen.get("reasons") or [{"detail": message, "servers": ()}]
     if found.explains(error.code):
-        message, remedy = reasons[0]["detail"], found.remedy
+        message, remedy = reasons[0]["detail"], Remedy(found.remedy, GO_UNCHECKED * (GO_UNCHECKED in remedy))
     servers = reasons[0]["servers"] if message == reasons[0]["detail"] else ()
     return RefusedError(error.code, _with_headline(snapshot, found, message, servers), remedy, error.phase, error.seen)
 

@@ -34,7 +34,7 @@ class Weight(IntEnum):
     CRITICAL = 3
     """The servers' current state proves that a promotion would do harm, so it requires a waiver."""
     LOSS = 4
-    """The replica lacks data. It is promoted only with ``accept_loss``."""
+    """The replica lacks data, or would lose some. It is promoted only with ``accept_loss``."""
 
 
 class Difference(NamedTuple):

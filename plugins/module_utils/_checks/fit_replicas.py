@@ -19,6 +19,7 @@ from .._model.finding import CRITICAL, WARNING, Check, Status, critical, finding
 from .._model.identity import own_nodes
 from .._model.replies import NEVER_MS
 from .._model.snapshot import NodeView, Snapshot, once_per_snapshot
+from .._model.strategy import Strategy
 from .._model.wording import counted, joined, joined_by_fault
 from .._state.access import node_check
 from .._state.eligibility import Eligibility, assess_replicas, evicts_less, last_info, reason_remedy, skipped_writes
@@ -203,7 +204,9 @@ def _assess(context: CheckContext, eligibility: Eligibility) -> ReplicaHealth:
         reservations.append(("unannounced", "it has replica-announced no: Sentinel hides it from applications"))
     if node is None or not node.reachable:
         code = node.error_code if node else "unreachable"
-        reasons.append((f"node_{code}", f"it {node_state(context.snapshot, eligibility.address).cause}"))
+        # Whoever chooses that strategy leaves the nodes to Sentinel.
+        found = reservations if context.thresholds.strategy == Strategy.COORDINATED else reasons
+        found.append((f"node_{code}", f"it {node_state(context.snapshot, eligibility.address).cause}"))
     else:
         reasons += _probed_reasons(context, node)
         reservations += _reservations(context, node)

@@ -12,7 +12,7 @@ from dataclasses import replace
 
 from .._model.address import Address
 from .._model.condition import Condition
-from .._model.finding import CRITICAL, Check, finding, ok, refusal
+from .._model.finding import CRITICAL, WARNING, Check, finding, ok, refusal
 from .._model.hold import is_held
 from .._model.identity import NO_REPLID, holds_data, is_own_replica, own_nodes
 from .._model.snapshot import NodeView, Snapshot
@@ -215,9 +215,9 @@ def expected_mismatch(text: str, expected: Address | None, remedy: str = "") -> 
 
 @CheckSpec(
     "one_master",
-    "Apart from `foreign_nodes`, exactly one node is a master, and the Sentinels report it.",
+    "Apart from `foreign_nodes`, exactly one node is a master, and the Sentinels report it. Only a warning if no node "
+    "could be queried in the baseline either, and the Sentinels reach their master.",
     after=160,
-    statuses=(CRITICAL,),
     may_recover=True,
 )
 def check_one_master(context: CheckContext) -> list[Check]:
@@ -234,7 +234,8 @@ def check_one_master(context: CheckContext) -> list[Check]:
         "interrupted switchover."
     )
     if state.situation == Situation.MASTER_UNREACHABLE and (node := context.snapshot.node(named)) and node.error:
-        return [replace(node_check(context.snapshot, node), detail=state.headline)]
+        status = WARNING if context.never_had_access else CRITICAL
+        return [replace(node_check(context.snapshot, node), detail=state.headline, status=status)]
     return [finding(CRITICAL, state.headline, remedy)]
 
 

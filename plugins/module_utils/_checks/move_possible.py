@@ -20,8 +20,8 @@ from .spec import DECLARED, CheckSpec
 
 @CheckSpec(
     "move_possible",
-    "The `failover` module could switch over with its default options, perhaps after finishing an earlier run. If it "
-    "could not, this check lists the reasons that no other check has reported.",
+    "The `failover` module could switch over with the given `strategy` and otherwise its default options, perhaps after "
+    "finishing an earlier run. If it could not, this check lists the reasons that no other check has reported.",
     before=1000,
     statuses=(CRITICAL,),
     may_recover=True,

@@ -127,7 +127,7 @@ def check_history_kept(context: CheckContext) -> list[Check]:
 @CheckSpec(
     "old_master",
     "The baseline's master answers, is a replica, and can save that role (with `check_config_writable`). A warning "
-    "without a configuration file.",
+    "without a configuration file, or if no node could be queried in the baseline either.",
     after=200,
     may_recover=True,
 )
@@ -137,7 +137,8 @@ def check_old_master(context: CheckContext) -> list[Check]:
     node = context.snapshot.node(context.old_master)
     if node is None or not node.reachable:
         check = node_check(context.snapshot, node or NodeView(context.old_master, "no Sentinel lists it"))
-        return [replace(check, detail=f"the old master cannot be queried: {check.detail}")]
+        status = WARNING if context.never_had_access else CRITICAL
+        return [replace(check, detail=f"the old master cannot be queried: {check.detail}", status=status)]
     if node.is_master:
         return [
             finding(

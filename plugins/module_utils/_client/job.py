@@ -19,15 +19,16 @@ from .._checks.sentinel_links import why_not_monitored
 from .._model.address import Address
 from .._model.errors import FailoverError, ReplyError, ServerError, failure
 from .._model.finding import refuse
-from .._model.notes import warning
+from .._model.notes import rewrite_left_out, warning
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .._model.wording import joined
 from .._state.access import access_check
 from .._state.node_state import is_loading
+from .._state.saving import is_broken_by_rewrite
 from .clock import Clock
 from .config_file import has_no_file, rewrite_config
 from .pool import ConnectionPool
-from .views import error_fields
+from .views import ask_node_and_settings, error_fields
 
 
 class ProgressLine(NamedTuple):
@@ -71,6 +72,7 @@ class Job:
     notes: list[str] = field(default_factory=list)
     _progress_messages: list[str] = field(default_factory=list)
     _has_rewritten: bool = False
+    _is_broken_by_rewrite: dict[Address, bool] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
         self._began_s = self.clock.now_s()
@@ -131,6 +133,25 @@ class Job:
         rows = [{"master_name": master_name, "kind": kind, "address": str(address)} for kind, address in entries]
         self._forgotten_server_rows += [row for row in rows if row not in self._forgotten_server_rows]
 
+    def remember_files(self, nodes: Iterable[NodeView]) -> None:
+        """Note which of these nodes could not start after ``CONFIG REWRITE``, so that they need not be asked later."""
+        asked = (node for node in nodes if node.modules is not None)
+        self._is_broken_by_rewrite.update({node.address: is_broken_by_rewrite(node) for node in asked})
+
+    def may_save(self, address: Address) -> bool:
+        """Return whether to send a node ``CONFIG REWRITE``. Add a warning if it could not start afterwards.
+
+        Raises:
+            ServerError: The node cannot be asked.
+        """
+        if not self.rewrite_config:
+            return False
+        if address not in self._is_broken_by_rewrite:
+            self._is_broken_by_rewrite[address] = is_broken_by_rewrite(ask_node_and_settings(self.pool.node(address)))
+        if self._is_broken_by_rewrite[address]:
+            self.note(rewrite_left_out(address))
+        return not self._is_broken_by_rewrite[address]
+
     def require_writable(self, nodes: Iterable[NodeView]) -> None:
         """Fail if a node cannot write its configuration file. The only way to find out is to run ``CONFIG REWRITE``.
 
@@ -138,7 +159,7 @@ class Job:
             RefusedError: One of them cannot.
             ServerError: One of them cannot be asked.
         """
-        for node in nodes if self.rewrite_config else ():
+        for node in (node for node in nodes if self.may_save(node.address)):
             if self.check_mode:
                 self.note(
                     "check mode cannot tell whether the configuration files are writable. If one is not, the run "
@@ -153,20 +174,21 @@ class Job:
                     raise failure("config_not_writable", text) from error
 
     def save(self, address: Address, *first: tuple[object, ...]) -> None:
-        """Run ``CONFIG REWRITE`` on a node, unless in check mode or ``rewrite_config`` is off.
+        """Run ``CONFIG REWRITE`` on a node, unless in check mode or :meth:`may_save` rules that out.
 
-        The commands ``first`` go out before it, in the same write; also if ``rewrite_config`` is off.
+        The commands ``first`` go out before it, in the same write; also if there is no rewrite.
 
         Raises:
             ServerError: The node cannot be asked, or cannot write its file.
         """
         if not self.rewrite_config:
-            if first and not self.check_mode:
-                self.pool.node(address).query_many(list(first))
             self.note(
                 f"rewrite_config is false: after a restart, {address} takes the role in its configuration file or "
                 "command line"
             )
+        if not self.may_save(address):
+            if first and not self.check_mode:
+                self.pool.node(address).query_many(list(first))
         elif not self.check_mode:
             refusal = rewrite_config(self.pool.node(address), *first)
             if refusal is None:

@@ -10,7 +10,9 @@ from __future__ import annotations
 
 import hashlib
 import os
+import time
 from collections.abc import Sequence
+from dataclasses import replace
 from typing import Any
 
 from .._model.profile import (
@@ -23,6 +25,9 @@ from .._model.profile import (
 )
 from .._model.settings_table import HIDDEN, canonical_name, may_be_secret
 from .connection import Client
+
+UNFLAGGED_WATCH_S = 0.5
+"""How long a master that has ever run an unflagged write is watched for another one."""
 
 _SALT = os.urandom(32)
 """Makes the hash of a secret useless outside this process, even if it is ever printed."""
@@ -67,6 +72,20 @@ def unflagged_writes(client: Client, statistics: object, profile: Profile | None
     rows = reply if isinstance(reply, list) else []
     flagged = {name for name, row in zip(calls, rows) if row and "write" in row[2]}
     return {name: count for name, count in calls.items() if name not in flagged}
+
+
+def with_unflagged_writes(client: Client, statistics: object, profile: Profile) -> Profile:
+    """Add to a master's profile its unflagged writes, and which of them a client is sending now.
+
+    Raises:
+        LinkError: The node cannot be asked.
+    """
+    if not (before := unflagged_writes(client, statistics, profile)):
+        return profile
+    time.sleep(UNFLAGGED_WATCH_S)
+    now = unflagged_writes(client, client.query("INFO", "commandstats"), profile)
+    rising = tuple(sorted(name.upper() for name, calls in now.items() if calls > before.get(name, 0)))
+    return replace(profile, unflagged_writes=now, rising_writes=rising)
 
 
 def _fingerprint(secret: str) -> str:

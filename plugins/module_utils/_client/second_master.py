@@ -14,9 +14,11 @@ from contextlib import suppress
 from .._model.address import Address
 from .._model.errors import ServerError
 from .._model.profile import parse_commands
+from .._state.saving import is_broken_by_rewrite
 from .clients import point_to
 from .config_file import rewrite_config
 from .connection import KILL_CLIENTS, Client
+from .views import ask_node_and_settings
 
 
 def demote(client: Client, master: Address, unless_it_ran: Collection[str], rewrite: bool) -> bool:
@@ -29,7 +31,7 @@ def demote(client: Client, master: Address, unless_it_ran: Collection[str], rewr
         master: The master to follow, as Sentinel reports it.
         unless_it_ran: Leave the node alone if it has run one of these commands (in lower case). They show that somebody
             made it a master on purpose.
-        rewrite: Whether the node saves its role.
+        rewrite: Whether the node saves its role, provided that it could still start afterwards.
     """
     try:
         if parse_commands(str(client.query("INFO", "commandstats"))).intersection(unless_it_ran):
@@ -38,7 +40,7 @@ def demote(client: Client, master: Address, unless_it_ran: Collection[str], rewr
     except ServerError:
         return False
     with suppress(ServerError):
-        if rewrite:
+        if rewrite and not is_broken_by_rewrite(ask_node_and_settings(client)):
             rewrite_config(client, *KILL_CLIENTS)
         else:
             client.query_many([*KILL_CLIENTS], keep_errors=True)

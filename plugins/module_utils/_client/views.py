@@ -35,7 +35,7 @@ from .._state.node_state import is_loading
 from .bounded_reads import MAX_ELEMENTS
 from .connection import Client
 from .included_files import included_directives, modules_in_file
-from .profile import profile_of, profile_questions, unflagged_writes
+from .profile import profile_of, profile_questions, with_unflagged_writes
 from .votes import VOTE_QUESTIONS, refused_voter, sentinel_user
 
 QUESTIONS = ("MASTER", "GET-MASTER-ADDR-BY-NAME", "REPLICAS", "SENTINELS", "CKQUORUM")
@@ -316,7 +316,7 @@ def ask_settings(client: Client, view: NodeView, probe: Mapping[str, tuple[objec
     module_paths = () if isinstance(modules, ReplyError) else _module_paths(modules)
     profile = profile_of(replies[len(questions) :], modules) if probe else None
     if profile is not None and view.is_master:
-        profile = replace(profile, unflagged_writes=unflagged_writes(client, statistics=replies[-1], profile=profile))
+        profile = with_unflagged_writes(client, replies[-1], profile)
     return replace(
         view,
         config={
@@ -331,11 +331,39 @@ def ask_settings(client: Client, view: NodeView, probe: Mapping[str, tuple[objec
         write_pause=_has_write_pause(client_help, view.compatible_version),
         watchers=None if isinstance(subscribers, ReplyError) else parse_watchers(subscribers),
         profile=profile,
-        included=included_directives(view.info) if probe and client.is_local else {},
+        included=included_directives(view.info) if client.is_local else {},
         module_paths=module_paths,
-        modules_in_file=modules_in_file(view.info) if module_paths and probe and client.is_local else None,
+        modules_in_file=_modules_in_file(client, view) if module_paths and client.is_local else None,
+        clock_offset_ms=_clock_offset_ms(client)
+        if probe and view.compatible_version < (6, 2, 0)
+        else view.clock_offset_ms,
         is_rewrite_routine=view.is_rewriting_aof and not view.is_master and _is_rewrite_routine(client),
     )
+
+
+def ask_node_and_settings(client: Client) -> NodeView:
+    """Query a node's role, replication state and settings.
+
+    Raises:
+        ServerError: The node cannot be queried.
+    """
+    return ask_settings(client, ask_node(client))
+
+
+def _modules_in_file(client: Client, view: NodeView) -> tuple[str, ...] | None:
+    """Return the modules in a local node's file, unless ``MODULE LOAD`` may have loaded others."""
+    (reply,) = client.query_many([("CONFIG", "GET", "enable-module-command")], keep_errors=True)
+    return modules_in_file(view.info) if reply == ["enable-module-command", "no"] else None
+
+
+def _clock_offset_ms(client: Client) -> tuple[int, int] | None:
+    """Ask a node for its time, which ``INFO`` lacks before Redis 6.2."""
+    asked_ms = round(1000 * time.monotonic())
+    (reply,) = client.query_many([("TIME",)], keep_errors=True)
+    if isinstance(reply, ReplyError):
+        return None
+    time_ms = 1000 * int(reply[0]) + int(reply[1]) // 1000
+    return time_ms - round(1000 * time.monotonic()), time_ms - asked_ms
 
 
 def _is_rewrite_routine(client: Client) -> bool:

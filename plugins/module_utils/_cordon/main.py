@@ -22,12 +22,13 @@ from .._client.snapshots import ask_sentinels, take_snapshots, watched_masters, 
 from .._info.output import require_master
 from .._model.address import Address
 from .._model.errors import LinkError, ServerError
-from .._model.notes import IF_LOADMODULE
+from .._model.notes import IF_LOADMODULE, rewrite_left_out
 from .._model.replies import parse_role
 from .._model.snapshot import SentinelView, Snapshot
 from .._model.wording import joined, with_verb
 from .._state.commands import PROBED_COMMANDS, is_reachable
 from .._state.markers import is_cordon
+from .._state.saving import is_broken_by_rewrite
 from .plan import UNSAVED, UNSAVED_SETTING, CordonRequest, NodeChange, change_from, nodes_on, plan_cordon, plan_notes
 from .result import cordon_result
 
@@ -50,7 +51,9 @@ def cordon(pool: ConnectionPool, request: CordonRequest, clock: Clock, check_mod
         by_master.setdefault(change.master_name, []).append(change)
     if check_mode:
         by_master = {
-            name: [_plan_pending_rewrite(pool.node(it.address), it, request) for it in them]
+            name: [
+                _plan_pending_rewrite(pool.node(it.address), it, _for_node(snapshots[name], it, request)) for it in them
+            ]
             for name, them in by_master.items()
         }
     else:
@@ -59,11 +62,22 @@ def cordon(pool: ConnectionPool, request: CordonRequest, clock: Clock, check_mod
     notes = [note for name, them in by_master.items() for note in plan_notes(snapshots[name], them, request)]
     if changes and not request.rewrite_config:
         notes.append("rewrite_config is false: this run saves no replica-priority, so a restart can undo the change")
+    else:
+        notes += [
+            rewrite_left_out(it.address)
+            for it in changes
+            if _for_node(snapshots[it.master_name], it, request) != request
+        ]
     if silent := sorted({it.address for name in by_master for it in snapshots[name].sentinels if not it.reachable}):
         notes.append(f"did not wait for the Sentinels that could not be queried: {joined(silent)}")
     if not check_mode:
         changes = _wait_for_sentinels(pool, snapshots, changes, request.timeout_s, clock)
     return cordon_result(replace(plan, changes=tuple(changes)), request, notes, check_mode)
+
+
+def _for_node(snapshot: Snapshot, change: NodeChange, request: CordonRequest) -> CordonRequest:
+    """Return the request without ``rewrite_config`` if the node could not start after a rewrite."""
+    return replace(request, rewrite_config=False) if is_broken_by_rewrite(snapshot.node(change.address)) else request
 
 
 def _snapshots(pool: ConnectionPool, request: CordonRequest) -> dict[str, Snapshot]:
@@ -91,7 +105,10 @@ def _change_nodes(
     try:
         if why := _lock(pool, snapshot):
             return [it if it.is_skipped else it.skipped(why) for it in changes]
-        return [it if it.is_skipped else _change_node(pool.node(it.address), it, request) for it in changes]
+        return [
+            it if it.is_skipped else _change_node(pool.node(it.address), it, _for_node(snapshot, it, request))
+            for it in changes
+        ]
     finally:
         # This releases the lock, which ends with its connection.
         pool.close_nodes()

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Lists what keeps replicas from being promoted until somebody repairs them.
+"""Lists what keeps nodes from being promoted until somebody repairs them, or waives a check.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -9,7 +9,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from .._checks.context import CheckContext
-from .._checks.takeover.comparison import compare
+from .._checks.takeover.comparison import compare, foresee_failback
 from .._plan.candidate import HARMS_AS_MASTER
 from .._state.eligibility import assess_replicas, reason_remedy
 
@@ -37,3 +37,12 @@ def list_promotion_blockers(context: CheckContext) -> list[dict[str, str]]:
             for code, detail, remedy in reasons
         ]
     return rows
+
+
+def list_failback_waivers(context: CheckContext) -> list[str]:
+    """Return the waivers for a failback to the present master, whichever replica takes over from it."""
+    snapshot = context.snapshot
+    heirs = (it.address for it in assess_replicas(snapshot, context.thresholds.max_lag_bytes) if it.priority != 0)
+    return sorted(
+        {name for heir in heirs for name in foresee_failback(snapshot, snapshot.master_address, heir).waivers}
+    )

@@ -17,8 +17,11 @@ from .._checks.diagnosis import diagnosed_checks
 from .._checks.permissions import FOR_COORDINATED, sentinel_user_check
 from .._checks.registry import CHECKS, in_phase
 from .._checks.replication_login import failed_logins
+from .._model.command_line import Remedy
 from .._model.errors import RefusedError
-from .._model.finding import CRITICAL, OK, WARNING, Check, not_known, refuse
+from .._model.finding import CRITICAL, OK, WARNING, Check, critical, not_known, refuse
+from .._model.hints import GO_UNCHECKED
+from .._model.move_options import AUTO
 from .._model.request import Request
 from .._model.snapshot import Snapshot, once_per_snapshot
 from .._model.strategy import Strategy
@@ -40,7 +43,11 @@ def examine(context: CheckContext, phase: str) -> list[Check]:
 
     If the deployment does not have exactly one working master, that diagnosis comes first.
     """
-    return diagnosed_checks(context.snapshot, findings(context, phase))
+    checks = diagnosed_checks(context.snapshot, findings(context, phase))
+    plan, first = None if phase == AFTER else planned(context), next(iter(critical(checks)), None)
+    if first is None or not (isinstance(plan, RefusedError) and GO_UNCHECKED in plan.remedy):
+        return checks
+    return [replace(it, remedy=Remedy(it.remedy, GO_UNCHECKED)) if it is first else it for it in checks]
 
 
 def findings(context: CheckContext, phase: str) -> list[Check]:
@@ -64,7 +71,13 @@ def planned(context: CheckContext) -> Plan | RefusedError:
     snapshot, limits = context.snapshot, context.thresholds
     plans = _plans(snapshot)
     if limits not in plans:
-        request = Request(snapshot.master_name, min_sentinels=limits.min_sentinels, max_lag_bytes=limits.max_lag_bytes)
+        request = Request(
+            snapshot.master_name,
+            min_sentinels=limits.min_sentinels,
+            max_lag_bytes=limits.max_lag_bytes,
+            # The loss of a plain failover is for the switchover to weigh, which knows ``accept_loss``.
+            strategy=AUTO if limits.strategy == Strategy.PLAIN else limits.strategy,
+        )
         try:
             plans[limits] = decide(snapshot, request)
         except RefusedError as refused:
@@ -112,6 +125,7 @@ def _forecast(context: CheckContext) -> Forecast:
     if plan.action == Action.MOVE:
         is_stopped = isinstance(after_probes(plan, context), RefusedError)
         would = f"move the master to {plan.new_master}, with strategy {plan.strategy}"
+        would += ", once that node has written its append-only file" * plan.awaits_aof
         return Forecast(would, plan.strategy, stopped_by_probes=is_stopped)
     would = f"{_FIRST_STEPS.get(plan.action, 'make repairs')} first: {'; '.join(plan.notes)}"
     return Forecast(would, plan.strategy, is_preliminary=True)

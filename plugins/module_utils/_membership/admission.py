@@ -78,11 +78,16 @@ def risks(master: NodeView, node: NodeView) -> list[str]:
             f"{node.address} has {its} databases and the master has {ours}: the replica cannot store keys of"
             f" database {its} or higher"
         )
-    if master.profile is not None and node.profile is not None:
-        differences = compare_modules(Pair(master, node, master.profile, node.profile))
-        if missing := joined(it.setting for it in differences if it.weight >= Weight.HARMFUL):
-            found.append(f"{node.address} lacks the master's {missing}: it cannot load keys of such a module")
-    return found
+    return [*found, *filter(None, [missing_modules(master, node, Weight.HARMFUL)])]
+
+
+def missing_modules(master: NodeView, node: NodeView, at_least: Weight) -> str:
+    """Say which of the master's modules ``node`` lacks, or return "". Those seen in use weigh ``CRITICAL``."""
+    if master.profile is None or node.profile is None:
+        return ""
+    differences = compare_modules(Pair(master, node, master.profile, node.profile))
+    missing = joined(it.setting for it in differences if it.weight >= at_least)
+    return missing and f"{node.address} lacks the master's {missing}: it cannot load keys of such a module"
 
 
 def reasons_not_to_overwrite(snapshot: Snapshot, master: NodeView, node: NodeView) -> list[str]:

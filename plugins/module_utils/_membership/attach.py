@@ -12,17 +12,19 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import NamedTuple
 
+from .._checks.difference import Weight
 from .._checks.holds import require_no_hold
 from .._checks.replication_login import by_certificate
 from .._client.job import Job, refusal_of
 from .._client.logins import try_logins
 from .._client.polling import polling_loop
 from .._client.snapshots import take_snapshot
-from .._client.views import ask_node, ask_settings, error_fields
+from .._client.views import ask_node, ask_node_and_settings, ask_settings, error_fields
 from .._model.address import Address
 from .._model.condition import Condition
 from .._model.errors import ServerError, failure
 from .._model.finding import CRITICAL, Check
+from .._model.hints import ACCEPT_LOSS
 from .._model.notes import warning
 from .._model.snapshot import NodeView, Snapshot, is_loopback
 from .._model.wording import with_verb
@@ -31,9 +33,9 @@ from .._state.node_state import node_state
 from .._state.saving import how_to_save
 from .._wait.deadline import Verdict
 from .._wait.replicas import Progress, ReplicasWait, gave_up, replication_progress
-from .admission import is_member, reasons_not_to_overwrite, require_compatible, risks
+from .admission import is_member, missing_modules, reasons_not_to_overwrite, require_compatible, risks
 from .follow_itself import follows_itself
-from .named_node import query_node, require_commands, with_node
+from .named_node import require_commands, with_node
 from .stable_master import diagnosing, require_stable_master
 
 POLL_S = 0.5
@@ -74,7 +76,7 @@ def attach(job: Job, request: AttachRequest) -> str:
         _restore_priority(job, address, priority)
         return f"{address} {'would follow' if job.has_changed else 'follows'} {master}, the master of {name}."
     _wait_until_in_sync(job, request)
-    node = query_node(job, address)
+    node = ask_node_and_settings(job.pool.node(address))
     _restore_priority(job, address, node.number("replica-priority"))
     if node.info.get("replica_announced") == "0":
         return f"{address} is a replica of {name}, and in sync. It has replica-announced no, so Sentinel hides it."
@@ -120,6 +122,9 @@ def admit(job: Job, snapshot: Snapshot, request: AttachRequest) -> tuple[Snapsho
     _require_real_address(snapshot.address_to_send(master_address), address)
     master = ask_settings(job.pool.node(master.address), master, _ANY_PROBE)
     require_compatible(master, node, job.pool.options.node_access.tls is not None)
+    if not request.accept_loss and (missing := missing_modules(master, node, Weight.CRITICAL)):
+        remedy = f"Load the same modules on {address} as on the master (loadmodule). {ACCEPT_LOSS}"
+        raise failure("replica_incompatible", f"{missing}, and the master has run its commands", remedy=remedy)
     for risk in risks(master, node):
         job.note(warning(risk))
     if at_stake := "; ".join(reasons_not_to_overwrite(snapshot, master, node)):

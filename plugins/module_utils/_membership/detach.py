@@ -15,13 +15,14 @@ from contextlib import suppress
 from .._client.connection import KILL_CLIENTS
 from .._client.job import Job
 from .._client.snapshots import with_settings
+from .._client.views import ask_node_and_settings
 from .._model.address import Address
 from .._model.errors import ServerError
 from .._model.snapshot import NodeView, Snapshot
 from .._model.wording import joined, with_verb
 from .follow_itself import follow_itself
 from .forget import prepare, reset_until_forgotten, survey
-from .named_node import query_node, require_commands, with_node
+from .named_node import require_commands, with_node
 from .removal import leaving_nodes, require_enough_replicas
 from .stable_master import diagnosing
 from .stale_entries import ResetPlan, Selection, plan_reset
@@ -76,7 +77,7 @@ def _with_unlisted_followers(job: Job, snapshot: Snapshot, addresses: Iterable[A
     """
     for address in sorted(it for it in addresses if snapshot.node(it) is None):
         with suppress(ServerError):
-            node = query_node(job, address)
+            node = ask_node_and_settings(job.pool.node(address))
             extended = with_node(job, snapshot, node)
             if node.role is not None and extended.same(node.role.master, extended.master_address):
                 return extended

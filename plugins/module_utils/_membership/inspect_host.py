@@ -150,7 +150,7 @@ def _require_takeover(job: Job, snapshot: Snapshot, pair: Pair, request: Replace
             raise failure("target_link_down", text, remedy="Attach it first, with the module replica.")
         raise failure("target_link_down", f"{text}: it {state.cause}", remedy=node_remedy(snapshot, state))
     comparison = compare(snapshot, pair.new)
-    if obstacles := comparison.obstacles(request.waivers):
+    if obstacles := comparison.obstacles(request.waivers, request.accept_loss):
         raise refuse(obstacles)
     if harmful := comparison.at_least(Weight.HARMFUL):
         job.note(f"{pair.new} differs from the master of {snapshot.master_name} in {described(harmful)}")

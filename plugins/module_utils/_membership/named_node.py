@@ -14,22 +14,10 @@ from dataclasses import replace
 
 from .._client.job import Job
 from .._client.snapshots import snapshot_of
-from .._client.views import ask_node, ask_settings
-from .._model.address import Address
 from .._model.finding import refuse
 from .._model.snapshot import NodeView, Snapshot
 from .._state.commands import PROBED_COMMANDS, command_checks
 from .._state.node_state import is_loading
-
-
-def query_node(job: Job, address: Address) -> NodeView:
-    """Query a node's role, replication state and settings.
-
-    Raises:
-        ServerError: The node cannot be queried.
-    """
-    client = job.pool.node(address)
-    return ask_settings(client, ask_node(client))
 
 
 def with_node(job: Job, snapshot: Snapshot, node: NodeView) -> Snapshot:

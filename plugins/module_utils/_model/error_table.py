@@ -376,22 +376,34 @@ SECTIONS = (
                 "Let this host set it, or follow `remedy`.",
             ),
             "takeover_data": Row(
-                "The replica [lacks data](checks.md#the-comparison-with-the-master), or has keys of its own.",
+                "The replica [lacks data or would lose some](checks.md#the-comparison-with-the-master), or has keys of "
+                "its own.",
                 "Follow `remedy`. Only `accept_loss` accepts a loss.",
             ),
-            "takeover_users": Row(
-                "An ACL user that is connected to the master is missing or different on the replica.", _EQUALISE
-            ),
+            "takeover_users": Row("An ACL user of the master is missing on the replica, or may do less.", _EQUALISE),
             "takeover_replication": Row(
                 "After the switchover, replication from the new master would fail, or may need full resyncs.", _EQUALISE
             ),
             "takeover_modules": Row("The replica lacks a Redis module that is in use on the master.", _EQUALISE),
             "takeover_settings": Row(
-                "A setting of the replica, such as `maxclients`, is too low for the master's current load.", _EQUALISE
+                "Only the master saves its data, or a setting of the replica, such as `maxclients`, does not fit the "
+                "master's clients.",
+                _EQUALISE,
+            ),
+            "module_arguments": Row(
+                "A node gets [modules on its command line](../guides/containers.md#modules-on-the-command-line), and "
+                "could not start again after the switchover.",
+                "Follow `remedy`.",
+            ),
+            "included_users": Row(
+                "An [included file](../guides/redis-conf.md#included-files) defines a user or loads a module, so the "
+                "node could not start again after the switchover.",
+                "Follow `remedy`.",
             ),
             "loss_not_accepted": Row(
                 "Going ahead could lose writes, and `accept_loss` is not set. This applies to `strategy: plain`, to "
-                "`recover`, and to replacing a dead master.",
+                "`recover`, to replacing a dead master, and to a replica that does not finish its append-only file "
+                "within `timeout`.",
                 "Follow `remedy`.",
             ),
             "master_not_down": Row(

@@ -19,6 +19,10 @@ DROP_PASSWORD = (
 CHECK_ADDRESS = "Check the address and port: Sentinels usually use 26379."
 DELEGATE = "(delegate_to)"
 FOR_A_DRAIN = "(for a drain, master_names)"
+ACCEPT_LOSS = "Only if these data do not matter, set accept_loss to true."
+TO_WAIVERS = " to waivers."
+WAIVE = "To move anyway, add {check}" + TO_WAIVERS
+GO_UNCHECKED = "To switch over without comparing the nodes, which can lose data, set strategy to coordinated."
 
 LOGIN_NAMES = {
     NODE: {"user": "redis_username", "option": "redis_password", "exported": "REDIS_PASSWORD"},

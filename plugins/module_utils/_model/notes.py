@@ -93,6 +93,15 @@ def not_saved_warning(errors: Mapping[Address, str]) -> str:
     )
 
 
+def rewrite_left_out(node: Address) -> str:
+    """Return the warning for a node that is sent no ``CONFIG REWRITE``, because it could not start afterwards."""
+    return warning(
+        f"CONFIG REWRITE is left out on {node}, which could not start from the rewritten file. So a restart brings back"
+        " its old role and settings.",
+        "Mend that node before its next restart, as the pre-check's module_arguments or included_users says.",
+    )
+
+
 def no_config_file(nodes: Collection[Address]) -> str:
     """Return a message that these nodes cannot save their roles, because they have no configuration file."""
     verb, roles = ("has", "its role") if len(nodes) == 1 else ("have", "their roles")

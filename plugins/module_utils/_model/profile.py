@@ -82,6 +82,7 @@ class Profile:
         write_count: How many common write commands it has run since then. Only ``recover`` asks.
         unflagged_writes: How often it has run each command that writes, but is not known to be flagged as a write.
             Only a master is asked.
+        rising_writes: Those of these commands whose count rose while the node was watched, in upper case.
         has_only_failed_rewrites: Whether it has run ``CONFIG REWRITE``, and never with success. Only a master is asked,
             and it tells from Redis 7.0 on.
     """
@@ -95,6 +96,7 @@ class Profile:
     roles: Mapping[str, User] = field(default_factory=dict, repr=False)
     unflagged_writes: Mapping[str, int] = field(default_factory=dict)
     has_only_failed_rewrites: bool = False
+    rising_writes: tuple[str, ...] = ()
 
     @property
     def has_flagged_search_writes(self) -> bool:

@@ -468,7 +468,7 @@ BLOCKING_READS = frozenset(
 OWN_NAME_PREFIX = "redis_ha.sentinel:"
 """How the names of this collection's connections begin."""
 _SENTINEL_NAME = re.compile(r"sentinel-[0-9a-f]{8}-(cmd|pubsub)")
-_CLIENT_FIELD = re.compile(r" (id|addr|name|age|idle|flags|db|qbuf|obl|oll|cmd|user|lib-name|lib-ver)=(\S*)")
+_CLIENT_FIELD = re.compile(r" (id|addr|laddr|name|age|idle|flags|db|qbuf|obl|oll|cmd|user|lib-name|lib-ver)=(\S*)")
 
 
 class ClientRow(NamedTuple):
@@ -481,6 +481,7 @@ class ClientRow(NamedTuple):
         library: What the client calls its library. Before Redis 7.2 it is seldom known.
         has_input: Whether it has sent more than the server has run.
         has_output: Whether the server has replies for it that are not sent yet. Closing the connection discards them.
+        local_port: The server's port that it has connected to. Empty before Redis 6.2.
     """
 
     id: int
@@ -496,6 +497,7 @@ class ClientRow(NamedTuple):
     library_version: str = ""
     has_input: bool = False
     has_output: bool = False
+    local_port: str = ""
 
     @property
     def host(self) -> str:
@@ -569,6 +571,7 @@ def _client_row(line: str) -> ClientRow:
         version,
         fields.get("qbuf", "0") != "0",
         fields.get("obl", "0") != "0" or fields.get("oll", "0") != "0",
+        fields.get("laddr", "").rpartition(":")[2],
     )
 
 

@@ -111,11 +111,12 @@ class NodeView:
         profile: Its settings, users and clients. They are read only before a switchover.
         answered_ms: When it replied to INFO, by this process's monotonic clock.
         clock_offset_ms: The lower and upper bound of how far its clock is ahead of that monotonic clock. ``None``
-            before Redis 6.2, whose INFO lacks the time.
+            if it has not told its time.
         certificate: The expiry of its TLS certificate.
         included: For ``user`` and ``loadmodule``, the readable included files that contain the directive.
         module_paths: The files of its modules. Redis reports them from 7.0 on.
-        modules_in_file: Those that its configuration file named when it started; ``None`` if that is unknown.
+        modules_in_file: Those that its configuration file named when it started. ``None`` if that is unknown, or if
+            the node permits ``MODULE LOAD``.
         is_rewrite_routine: Whether it is a replica that rewrites an append-only file which is known to be complete.
     """
 
@@ -428,6 +429,12 @@ class Snapshot:
         return {
             str(node.address): version_text(node.product, node.dotted_version) for node in self.nodes if node.reachable
         }
+
+    @property
+    def has_running_master(self) -> bool:
+        """Return whether the master answers this host as a master with its data loaded, and is not seen down."""
+        master = self.node(self.master_address)
+        return master is not None and master.is_master and master.info.get("loading") != "1" and not self.master_is_down
 
     @property
     def master_is_down(self) -> bool:

@@ -13,6 +13,7 @@ import traceback
 from dataclasses import replace
 from typing import Any, Callable
 
+from .._checks.takeover.comparison import foresee_failback
 from .._model.address import Address
 from .._model.errors import FailoverError, ServerError, failure
 from .._model.outcome import Outcome
@@ -31,6 +32,7 @@ from .strategies.coordinated import coordinated
 from .strategies.fenced import fenced
 from .strategies.join import join
 from .strategies.plain import plain
+from .strategies.preparation import plan_after_first_aof
 from .strategies.resume import finish
 
 
@@ -79,8 +81,10 @@ def _carry_out(run: Run, plan: Plan) -> None:
     if plan.action in (Action.NOTHING, Action.REPAIR):
         run.record.master_is(plan.old_master)
         complete_role_changes(run)
-        return
-    move(run, plan)
+    elif plan.awaits_aof:
+        _carry_out(run, plan_after_first_aof(run, plan))
+    else:
+        move(run, plan)
 
 
 def move(run: Run, plan: Plan) -> None:
@@ -165,8 +169,9 @@ def _end(run: Run, may_fail_back: bool = True) -> list[dict[str, Any]]:
 def failback_of(run: Run, new_master: Address | None) -> str | None:
     """Return the command line with which the user can fail back to the old master.
 
-    Return ``None`` if the master did not change, if either master is unknown, or if the old one runs an older version,
-    so that a failback could lose writes.
+    Return ``None`` if the master did not change, if either master is unknown, or if a failback could lose writes, for
+    example because the old master runs an older version. The command waives the differences that the old master had
+    all along.
 
     If no node could rewrite its file, the failback does not try to: the files still have the roles that it restores.
     If one could, that file has to be rewritten again.
@@ -174,9 +179,13 @@ def failback_of(run: Run, new_master: Address | None) -> str | None:
     old_master = run.record.old_master
     if old_master is None or new_master is None or run.same_now(old_master, new_master):
         return None
-    if runs_older_version(run.snapshot, old_master, new_master):
+    needs = foresee_failback(run.snapshot, old_master, new_master)
+    if needs.loss:
+        run.note(needs.loss)
+    if needs.loss or runs_older_version(run.snapshot, old_master, new_master):
         return None
-    request, options = run.request, run.pool.options
+    options = run.pool.options
+    request = replace(run.request, waivers=tuple(dict.fromkeys((*run.request.waivers, *needs.waivers))))
     if run.record.can_rewrite_no_file:
         request = replace(request, rewrite_config=False)
     return failback(request, old_master, new_master, {"sentinels": options.sentinels, **options.as_options()})

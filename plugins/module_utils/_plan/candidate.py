@@ -18,7 +18,7 @@ from .._checks.difference import Weight, as_check, described, shown
 from .._checks.min_replicas import too_few_after
 from .._checks.permissions import check_failover_permitted
 from .._checks.replicas import hidden_check, how_to_resolve
-from .._checks.takeover.comparison import Comparison, compare
+from .._checks.takeover.comparison import Comparison, compare, foresee_failback
 from .._model.address import Address
 from .._model.command_line import Remedy
 from .._model.finding import WARNING, Check, critical, refusal, refuse
@@ -34,7 +34,7 @@ from .._state.eligibility import REFUSES_WRITES, Eligibility, assess_replicas, r
 from .._state.hosts import require_known_hosts
 from .leader import eligible_leaders
 from .preference import preference_notes, shared_zone
-from .ranking import best_suited, may_lack_aof, obstacles
+from .ranking import best_suited, may_lack_aof, must_await_aof, obstacles
 from .who_promotes import find_promoter
 
 HARMS_AS_MASTER = ("target_too_small", REFUSES_WRITES)
@@ -193,6 +193,8 @@ def _risks_to_data(snapshot: Snapshot, old_master: Address, target: Comparison) 
         yield warning(target.early_expiry)
     if skipped := skipped_writes(replica):
         yield f"{target.address} may lack writes: {skipped}"
+    if loss := foresee_failback(snapshot, old_master, target.address).loss:
+        yield loss
 
 
 def _aof_notes(
@@ -202,6 +204,8 @@ def _aof_notes(
 
     A warning is for such a replica that will or may be promoted all the same.
     """
+    if must_await_aof(snapshot, request, target.address):
+        return (), [f"the switchover waits up to {request.timeout_s:g} s for the append-only file of {target.address}"]
     if may_lack_aof(snapshot, target.address):
         return (), [_aof_warning(target.address)]
     rivals = [it for it in eligibility if it.electable and it is not target and it.priority <= target.priority]

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
+from .._checks.config_files import failing_starts
 from .._checks.diagnosis import diagnose, diagnosed
 from .._checks.holds import check_no_hold
 from .._checks.master import (
@@ -109,6 +110,7 @@ def _decide(snapshot: Snapshot, request: Request, unsubscribed: Collection[Addre
     hard = [Required.TO_MOVE] if lossy else [Required.TO_MOVE, Required.FOR_NO_LOSS]
     _require(unmet(snapshot, *hard))
     plan = plan_move(choose_move(snapshot, request, old_master, unsubscribed), repairs)
+    _require(failing_starts(snapshot, request.waivers))
     crash = crash_after_demotion(snapshot)
     risks = (*([warning(crash)] if crash else []), *_risks(snapshot, request, plan))
     return replace(plan, notes=(*notes, *risks, *_failed_rewrites(snapshot.node(old_master), request), *plan.notes))

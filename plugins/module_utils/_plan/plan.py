@@ -127,6 +127,7 @@ class Plan:
         notes: Notes and warnings for the user.
         known_losses: The replicas that are known to lack data, each with what shows it. A move to one of them is never
             lossless.
+        awaits_aof: Whether the run must first wait until the new master has written its append-only file.
         rewrites: Whether the nodes are told to rewrite their configuration files.
     """
 
@@ -160,6 +161,7 @@ class Plan:
     notes: tuple[str, ...] = ()
     master_reachable: bool = True
     known_losses: tuple[tuple[Address, str], ...] = ()
+    awaits_aof: bool = False
     rewrites: bool = True
 
     def known_loss(self, new_master: Address | None) -> str:

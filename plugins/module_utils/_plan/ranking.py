@@ -90,6 +90,11 @@ def may_lack_aof(snapshot: Snapshot, replica: Address) -> bool:
     return node is not None and node.is_rewriting_aof and not node.is_rewrite_routine
 
 
+def must_await_aof(snapshot: Snapshot, request: Request, replica: Address) -> bool:
+    """Return whether a switchover must wait for a replica's append-only file. An outage is never prolonged for it."""
+    return may_lack_aof(snapshot, replica) and not request.accept_loss and snapshot.has_running_master
+
+
 def _suited_by_zone(
     snapshot: Snapshot, chosen: Eligibility, suited: list[Eligibility]
 ) -> tuple[list[Eligibility], tuple[str, ...]]:

@@ -21,6 +21,7 @@ from .._model.address import Address
 from .._model.command_line import Remedy
 from .._model.errors import ErrorKind, RefusedError
 from .._model.finding import Check, critical, refusal, refuse
+from .._model.hints import GO_UNCHECKED
 from .._model.libraries import with_libraries
 from .._model.move_options import AUTO, LATE
 from .._model.notes import warning
@@ -62,6 +63,7 @@ from .priorities import (
     unfenced_overrides,
     unsteerable_rivals,
 )
+from .ranking import must_await_aof
 from .write_pause import COORDINATED_WRITE_PAUSE_MS, PLAIN_WRITE_PAUSE_MS, clients_pause_ms, promotion_pause
 
 NO_ACCESS_CODES = (
@@ -100,6 +102,7 @@ def plan_move(move: Move, repairs: tuple[Repair, ...]) -> Plan:
         _require_unfenced_strategy(move, asked, blockers)
     plan = PLANNERS[asked](move, blockers)
     plan = _with_clients(move, plan)
+    plan = replace(plan, awaits_aof=must_await_aof(move.snapshot, move.request, move.target.address))
     return replace(plan, repairs=repairs, notes=(*move.notes, *plan.notes), known_losses=move.known_losses)
 
 
@@ -145,24 +148,29 @@ def _automatic(move: Move) -> Strategy:
     if is_down(move.snapshot):
         return Strategy.PLAIN
     if any(view.coordinated for view in move.leaders):
-        _require_certificates_in_date(move, blockers)
+        _require_logins(move, blockers)
         return Strategy.COORDINATED
     raise _no_lossless_way(move.snapshot, blockers)
 
 
-def _require_certificates_in_date(move: Move, blockers: list[Check]) -> None:
-    """Refuse a coordinated failover if the master or an electable replica has an expired or not yet valid certificate.
+def _require_logins(move: Move, blockers: list[Check]) -> None:
+    """Refuse to fall back to a coordinated failover unless the master and every electable replica were queried.
 
-    The master demotes itself first, and then needs a new connection to the replica. If that handshake fails, no node is
-    a master.
-
+    Otherwise nothing shows whether the replica that Sentinel promotes can hold the data and serve the applications.
     The error also lists ``blockers``, the failed checks that ruled out the preferred ``fenced`` strategy.
     """
+    _require_master_recently_seen(move)
     addresses = (move.old_master, move.target.address, *(it.address for it in move.electable))
-    nodes = (move.snapshot.node(address) for address in addresses)
-    failed = [access_check(node) for node in nodes if node is not None and node.error_kind in _OUT_OF_DATE]
-    if failed:
-        raise refuse([*failed, *(check for check in blockers if check not in failed)])
+    failed = [check for it in addresses for check in _unreachable_checks(it, move.snapshot.node(it))]
+    if not failed:
+        return
+    error = refuse([*failed, *(check for check in blockers if check not in failed)])
+    # With such a certificate, the demoted master could not connect to the replica either, and no node would be a master.
+    is_out_of_date = any(node and node.error_kind in _OUT_OF_DATE for node in map(move.snapshot.node, addresses))
+    is_dead = deployment_state(move.snapshot).situation == Situation.MASTER_DEAD
+    if not (is_out_of_date or is_dead or (move.chosen_by_caller and unsteerable_rivals(move))):
+        error = RefusedError(error.code, error.message, Remedy(error.remedy, GO_UNCHECKED), error.phase, error.seen)
+    raise error
 
 
 def _require_master_recently_seen(move: Move) -> None:

@@ -198,11 +198,11 @@ class Holds:
 
         The note says that a restart may make the node forget ``what``, a phrase such as "its role".
         """
-        why = "rewrite_config is false"
-        if self._job.rewrite_config:
-            try:
+        why = "CONFIG REWRITE is left out" if self._job.rewrite_config else "rewrite_config is false"
+        try:
+            if self._job.may_save(address):
                 self._job.pool.node(address).query(*REWRITE)
                 return
-            except ServerError as error:
-                why = error.message
+        except ServerError as error:
+            why = error.message
         self._job.note(f"{address} may forget {what} if it restarts: {why}")

@@ -159,6 +159,7 @@ class _RecoverRun:
             return self._report_no_recovery_needed(choice)
         require_reachable(snapshot, choice.master)
         require_commands(choice, job.rewrite_config)
+        job.remember_files(snapshot.nodes)
         require_sentinel_permissions(job, snapshot, choice.master)
         self._warn_of_choice(choice.master)
         if self._is_plan:

@@ -547,14 +547,14 @@ class Recovery:
         self._send(pipelines)
 
     def _send_and_rewrite_config(self, pipelines: Mapping[Address, list[RedisCommand]]) -> dict[Address, list[Any]]:
-        """Send each node its commands, followed by ``CONFIG REWRITE`` if ``rewrite_config`` is set. Return the replies.
+        """Send each node its commands, followed by ``CONFIG REWRITE`` if the node may save. Return the replies.
 
         Both go in one pipeline, so that a killed run leaves no role unsaved.
         """
-        saving = [REWRITE] if self.job.rewrite_config else []
-        answers = self._send({node: [*commands, *saving] for node, commands in pipelines.items()})
+        saving = {node: [REWRITE] for node in pipelines if self.job.may_save(node)}
+        answers = self._send({node: [*commands, *saving.get(node, ())] for node, commands in pipelines.items()})
         for address, replies in answers.items():
-            error = replies[-1] if saving else None
+            error = replies[-1] if address in saving else None
             if isinstance(error, ReplyError) and NO_FILE in error.message:
                 self.job.note(
                     f"{address} has no configuration file: after a restart it has the role that its command line gives"
@@ -562,7 +562,7 @@ class Recovery:
                 )
             elif isinstance(error, ReplyError):
                 self._unwritable[address] = error.message
-            elif saving:
+            elif address in saving:
                 self._unwritable.pop(address, None)
                 self._has_rewritten = True
         return answers

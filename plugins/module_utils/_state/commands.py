@@ -15,6 +15,7 @@ from .._model.finding import Check, refusal
 from .._model.notes import warning
 from .._model.snapshot import NodeView, Snapshot
 from .._model.wording import NODE
+from .saving import is_broken_by_rewrite, lacks_config_file
 
 RENAMED_REMEDY = (
     "These commands are probably renamed or disabled on it (rename-command). If they are renamed, set their new names"
@@ -72,8 +73,8 @@ def may(node: NodeView | None, commands: Sequence[str]) -> bool:
 
 
 def may_rewrite(node: NodeView | None) -> bool:
-    """Return whether a node has a configuration file, and permits CONFIG REWRITE."""
-    return node is not None and node.info.get("config_file") != "" and may(node, ("CONFIG REWRITE",))
+    """Return whether a node has a configuration file, permits CONFIG REWRITE, and would still start after it."""
+    return not lacks_config_file(node) and not is_broken_by_rewrite(node) and may(node, ("CONFIG REWRITE",))
 
 
 def refusals(node: NodeView, commands: Sequence[str]) -> dict[str, str]:

@@ -256,16 +256,22 @@ def _own_reasons(snapshot: Snapshot, node: NodeView | None, max_lag_bytes: int) 
     return reasons, -1 if state.lag_bytes is None else state.lag_bytes
 
 
+def _maxmemory(node: NodeView) -> int:
+    """Return a node's limit in bytes, or 0. ``INFO`` shows it also to a user who may not send ``CONFIG GET``."""
+    shown = node.info.get("maxmemory", "")
+    return node.number("maxmemory") or (int(shown) if shown.isdecimal() else 0)
+
+
 def _size_reasons(node: NodeView, master: NodeView | None) -> list[tuple[str, str]]:
     """Return a (code, text) reason if the master's data exceeds the replica's ``maxmemory``.
 
     Replication does not reveal this, because a replica ignores ``maxmemory`` until it is promoted.
     """
-    limit, used = node.number("maxmemory"), master.info.get("used_memory", "") if master is not None else ""
+    limit, used = _maxmemory(node), master.info.get("used_memory", "") if master is not None else ""
     if not limit or master is None or not used.isdigit():
         return []
     # A full cache uses a little more than its own limit, because the buffers of its replicas do not count.
-    needed = min(int(used), master.number("maxmemory") or int(used))
+    needed = min(int(used), _maxmemory(master) or int(used))
     if limit >= needed:
         return []
     return [
@@ -282,7 +288,7 @@ def _refusal_reasons(node: NodeView, master: NodeView | None) -> list[tuple[str,
     if master is None or not master.reachable:
         return []  # Such a master is better than none.
     found = [why] if (why := why_cannot_save(node)) else []
-    limit, used = node.number("maxmemory"), master.info.get("used_memory", "")
+    limit, used = _maxmemory(node), master.info.get("used_memory", "")
     if limit and used.isdigit() and int(used) > NEARLY_FULL * limit and evicts_less(node, master):
         found.append(
             "its maxmemory-policy is noeviction, and the master's data exceed or nearly fill this replica's maxmemory"

@@ -9,12 +9,13 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 
 from .._model.notes import LOADMODULE_PAGE
 from .._model.snapshot import NodeView
 from .._model.wording import joined
 
+FIRST_TO_FAIL_ON_INCLUDED_LINES = (7, 0, 0)
 _PATH_OF_THE_IMAGE = re.compile(r"/modules//[^/]+\.so$")
 """The entry point of the official Redis 8 image passes its modules to ``--loadmodule`` with this double slash."""
 
@@ -30,9 +31,21 @@ def modules_from_arguments(node: NodeView) -> tuple[str, ...]:
         return node.module_paths
     paths = tuple(path for path in node.module_paths if path not in (node.modules_in_file or ()))
     # Only the command line is left if neither the file nor MODULE LOAD can have loaded a module.
-    if node.modules_in_file is not None and node.setting("enable-module-command") == "no":
+    if node.modules_in_file is not None:
         return paths
     return tuple(filter(_PATH_OF_THE_IMAGE.search, paths))
+
+
+def included_twice(node: NodeView) -> Mapping[str, tuple[str, ...]]:
+    """Return, by directive, the included files with lines that would keep a node from starting after a rewrite."""
+    return node.included if node.compatible_version >= FIRST_TO_FAIL_ON_INCLUDED_LINES else {}
+
+
+def is_broken_by_rewrite(node: NodeView | None) -> bool:
+    """Return whether a node is known to be unable to start again once ``CONFIG REWRITE`` has replaced its file."""
+    return (
+        node is not None and not lacks_config_file(node) and bool(modules_from_arguments(node) or included_twice(node))
+    )
 
 
 def how_to_load_from_file(paths: Iterable[str]) -> str:

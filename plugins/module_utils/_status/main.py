@@ -14,6 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from dataclasses import replace
 
+from .._checks.config_files import FAILING_STARTS
 from .._checks.context import BEFORE, CheckContext, Thresholds
 from .._checks.diagnosis import diagnose
 from .._checks.refused_clients import refused_write_warnings, replicas_that_have_refused
@@ -25,7 +26,7 @@ from .._health.main import examine, planned
 from .._health.probes import count_refusals, probed_context
 from .._info.output import require_master
 from .._model.deliberate import MAY_BE_DELIBERATE
-from .._model.finding import Check
+from .._model.finding import OK, WARNING, Check
 from .._model.request import Request
 from .._model.snapshot import Snapshot
 from .._plan.reconnection import RECONNECT_POLL_S, RECONNECT_WAIT_S, awaits_reconnection
@@ -111,5 +112,7 @@ def _examine_snapshot(
         counted_until_s += clock.now_s() - began_s
     context = probed_context(pool, snapshot, clock, BEFORE, thresholds)
     checks = [check for check in examine(context, BEFORE) if check.name not in MAY_BE_DELIBERATE]
+    # The status takes no waivers, and a node with a read-only file needs one for good.
+    checks = [replace(it, status=WARNING) if it.name in FAILING_STARTS and it.status != OK else it for it in checks]
     checks += _refused_writes(pool, context, counted_until_s)
     return Examined(context, with_restart(snapshot, with_outage(snapshot, checks)), planned(context))

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Fits the remedies of connection errors to the way in which the run was started, which a module cannot see.
+"""Fits the remedies of connection errors and refusals to the way in which the run was started, which a module cannot see.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -15,6 +15,7 @@ from typing import Any, Callable
 from ...module_utils._ansible.connection_options import OPTIONS
 from ...module_utils._model import hints
 from ...module_utils._model.abridged import abridged
+from .._guard import catalog
 
 _CREDENTIAL_FIELDS = {"sentinel_password": "Password of the Sentinels", "redis_password": "Password of the data nodes"}
 """Option -> the label of its field in the credential type of ``awx/vars/credential_types.yml``."""
@@ -38,6 +39,8 @@ class ModuleContext:
         has_inventory: Whether the inventory has a host besides localhost.
         is_awx_job: Whether AWX runs the play, so that passwords come from a credential.
         asks_loopback: Whether the Sentinels are given as localhost, which is another machine on each host.
+        role: The role that the play has called.
+        attaches: Whether the task attaches a server, for which a role has its own ``accept_loss``.
     """
 
     host: str
@@ -51,6 +54,8 @@ class ModuleContext:
     has_inventory: bool = False
     is_awx_job: bool = False
     asks_loopback: bool = False
+    role: str = ""
+    attaches: bool = False
 
     @property
     def sees_environment(self) -> bool:
@@ -66,6 +71,8 @@ def with_fitting_remedies(result: dict[str, Any], context: ModuleContext) -> dic
     if context.is_awx_job and not context.is_remote and (fault := _REDIS_PY_FAULTS.get(str(result.get("error")))):
         message = f"redis-py {fault} in the execution environment of this job. {_BUILD_IMAGE}"
         return {**result, "msg": message, "remedy": _BUILD_IMAGE}
+    for general, sentence in _consents(str(result), context):
+        result = _replaced(result, general, sentence)
     fitting = dict(_fitting_sentences(str(result), context))
     for general, sentence in fitting.items():
         result = _replaced(result, general, sentence)
@@ -88,6 +95,22 @@ def _fitting_sentences(text: str, context: ModuleContext) -> Iterator[tuple[str,
         for template in (hints.GIVE_PASSWORD, hints.CORRECT_PASSWORD, hints.DROP_PASSWORD):
             if (general := template.format(**names)) in text:
                 yield general, _credential_hint(names["option"], context) or _login_hint(template, names, context)
+
+
+def _consents(text: str, context: ModuleContext) -> Iterator[tuple[str, str]]:
+    """Yield each sentence of ``text`` that names a consent, and the same with the role's variable for that option."""
+    if not context.reads_variables or context.role not in catalog.ROLES:
+        return
+    short = catalog.short_names() if "redis_ha_playbook" in context.variables else {}
+    waivers = short.get("redis_ha_waivers", "redis_ha_waivers")
+    sentences = {hints.TO_WAIVERS: f" to {waivers}."}
+    names = {} if context.attaches else catalog.ROLES[context.role].move
+    for option, general in (("accept_loss", hints.ACCEPT_LOSS), ("strategy", hints.GO_UNCHECKED)):
+        variable = f"{context.role}_{names.get(option, option)}"
+        sentences[general] = general.replace(option, short.get(variable, variable))
+    if context.role == "precheck":
+        sentences[hints.ACCEPT_LOSS] = f"{hints.ACCEPT_LOSS} For this pre-check, add takeover_data to {waivers}."
+    yield from ((general, sentence) for general, sentence in sentences.items() if general in text)
 
 
 def _where_it_ran(context: ModuleContext) -> str:

@@ -250,6 +250,9 @@ class DelegatingAction(ActionBase):
             has_inventory=any(host != CONTROLLER for host in task_vars.get("groups", {}).get("all", ())),
             is_awx_job="awx_job_id" in task_vars,
             asks_loopback=bool(sentinels) and sentinels <= LOOPBACK_HOSTS,
+            role=_entered_role(self._templar, task_vars),
+            attaches="address" in self._task.args
+            or ("old_host" in self._task.args and "compare" not in self._task.args),
         )
         return with_fitting_remedies(result, context)
 

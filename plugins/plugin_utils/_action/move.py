@@ -24,7 +24,7 @@ from ...module_utils._input.lists import InputError, words
 from ...module_utils._model.move_options import MOVE_OPTIONS
 from .._common.play import runs_freely
 from .._common.results import server_ids
-from .._common.text import address
+from .._common.text import address, listed
 from .live import LiveAction
 from .terminal import runs_once
 
@@ -33,6 +33,9 @@ MOVE_VARIABLE = "__redis_ha_move_options"
 
 Ansible warns about a template in ``args``, and ``module_defaults`` of a role would replace those of the user's play.
 """
+
+FAILBACK_VARIABLE = "__redis_ha_failback_waivers"
+"""The task variable in which a role passes the further waivers of a failback."""
 
 _OPTIONS_MAKING_MOVE_IDEMPOTENT = ("target", "avoid", "expected_master")
 _PER_HOST_RESULT_KEYS = ("ansible_facts", "deprecations", "exception", "invocation", "warnings")
@@ -83,6 +86,8 @@ class MoveAction(LiveAction):
                 self._display.warning(_LOSS_BY_MODULE_DEFAULTS)
             of_play |= {name: MOVE_OPTIONS[name].default for name in lossy if lossy[name]}
             self._task.args = {**self._task.args, **of_role, **of_play}
+            if carried := self._templar.template(task_vars.get(FAILBACK_VARIABLE)):
+                self._task.args["waivers"] = [*listed(self._task.args["waivers"]), *carried]
         return super().run(tmp, task_vars)
 
 

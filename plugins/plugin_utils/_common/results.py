@@ -8,6 +8,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Mapping
 from typing import Any
 
@@ -70,3 +71,8 @@ def waive(health: Result, waivers: Any) -> dict[str, Any]:
         for check in health["checks"]
     ]
     return {**health, "checks": checks}
+
+
+def waived_comparisons(way_back: object) -> list[str]:
+    """Return the ``takeover_*`` checks that a failback command waives."""
+    return re.findall(r"\btakeover_(?:data|users|replication|modules|settings)\b", str(way_back))

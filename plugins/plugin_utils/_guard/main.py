@@ -14,6 +14,7 @@ from typing import Any
 
 from ...module_utils._input.lists import trimmed
 from ...module_utils._input.secrets import shown
+from .._common.results import waived_comparisons
 from .._common.text import listed
 from .._common.variables import REQUIRED_VARIABLES, with_names
 from . import catalog
@@ -153,6 +154,9 @@ def _select_masters(resolver: Resolver, role: str, roles: RoleOptions) -> None:
         roles["options"] = _restrict_drain_to_master(resolver, roles["options"])
     if role == "move_back" and not (roles["options"]["targets"] or roles["options"]["state_file"]):
         roles["options"]["targets"] = _origin_of_earlier_failover(resolver.variables)
+        if roles["options"]["targets"]:
+            carried = waived_comparisons(resolver.variables.value("redis_ha_failover").get("way_back"))
+            roles["options"]["waivers"] = [*roles["options"]["waivers"], *carried]
     if role in ("cordon", "forget") and not resolver.find(f"{role}_master_name").value:
         roles["options"]["master_name"] = _explicit_master(resolver).value
 

@@ -27,7 +27,7 @@ from ...module_utils._input.times import deadline_s, in_utc
 from .._common.containers import with_plain_containers
 from .._common.text import listed
 from .._common.variables import CHECK_ROLES
-from .catalog import COMMON_ROLE_OPTIONS, ROLES, own_specs, specs
+from .catalog import COMMON_ROLE_OPTIONS, ROLES, move_options, own_specs, specs
 from .resolver import Found, OptionError, Resolver, is_secret
 
 READ_LATE = frozenset(
@@ -122,10 +122,11 @@ class Reader:
         if "precheck" in found:
             # A check that is waived in the pre-check is waived in the switchover too.
             options["waivers"] = found["precheck"]["waivers"]
-            found["precheck"]["waivers"] = [
-                *options["waivers"],
-                *(["takeover_data"] if options.get("accept_loss") else []),
-            ]
+            move = move_options(role, options)
+            found["precheck"] |= {
+                "waivers": [*options["waivers"], *(["takeover_data"] if move["accept_loss"] else [])],
+                "strategy": move["strategy"],
+            }
         if "postcheck" in found and options.get("postcheck", True):
             _refuse_out_of_range(found["postcheck"])
         if "report" in ROLES[role].runs and options.get("report", True):

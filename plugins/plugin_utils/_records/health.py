@@ -141,6 +141,7 @@ class Health(TaskResult):
     checks: tuple[Check, ...]
     snapshot: MasterView
     clients: tuple[Result, ...]
+    failback_waivers: tuple[str, ...] = ()
 
     def of_status(self, *statuses: str) -> tuple[Check, ...]:
         return tuple(check for check in self.checks if check.status in statuses)

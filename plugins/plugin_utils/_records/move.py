@@ -15,7 +15,7 @@ from dataclasses import dataclass, field, fields, replace
 from typing import Any
 
 from ...module_utils._model.wording import without_servers
-from .._common.results import Result
+from .._common.results import Result, waived_comparisons
 from .parser import HostPort, parse
 from .versions import is_known_as_older
 
@@ -38,6 +38,7 @@ class Move:
         interrupted: Whether the run that moved the master left no result, so that a later run has found the move.
         server_versions: Address -> product and version of the node. Stored only for a move that no module has judged.
         is_one_way: Whether the interrupted run would have offered no failback. Not stored.
+        foreseen_waivers: What the pre-check has found that the failback of a drill must waive. Not stored.
         id: A unique id, which keeps the move from entering the history twice.
     """
 
@@ -66,6 +67,7 @@ class Move:
     id: str = ""
     server_versions: Mapping[str, str] = field(default_factory=dict, compare=False)
     is_one_way: bool = field(default=False, compare=False)
+    foreseen_waivers: tuple[str, ...] = field(default=(), compare=False)
 
     @property
     def moved(self) -> bool:
@@ -90,6 +92,11 @@ class Move:
     def fails_back_without_rewrite(self) -> bool:
         """Whether the failback in ``way_back`` leaves the nodes' configuration files alone."""
         return bool(re.search(r"rewrite_config\W+false", self.way_back))
+
+    @property
+    def failback_waivers(self) -> list[str]:
+        """The comparisons of the two nodes that the failback must waive. Stored records have them in ``way_back``."""
+        return [*self.foreseen_waivers, *waived_comparisons(self.way_back)]
 
     @property
     def _is_unjudged(self) -> bool:
@@ -197,6 +204,11 @@ def completed(begun: Move, master: str) -> Move | None:
         ),
         interrupted=True,
     )
+
+
+def with_failback_waivers(waivers: Iterable[str], moves: Iterable[Move]) -> list[str]:
+    """Return the user's ``waivers``, and those that the failback of these moves needs."""
+    return list(dict.fromkeys([*waivers, *(name for move in moves for name in move.failback_waivers)]))
 
 
 def by_cause(moves: Iterable[Move]) -> list[Move]:

@@ -28,8 +28,9 @@ from ...module_utils._model.move_options import FAILBACK_OPTIONS, MOVE_OPTIONS
 from ...module_utils._model.no_log import is_masked
 from ...module_utils._model.notes import KEPT
 from .._common.results import Result
+from .._common.text import listed
 from .._common.variables import REQUIRED_VARIABLES
-from .._records.move import Move
+from .._records.move import Move, with_failback_waivers
 
 NOT_INHERITED = frozenset(
     {
@@ -219,6 +220,7 @@ def failback(moves: Sequence[Move], run: Invocation, has_one_master: bool) -> st
     # Nobody could run a command in which Ansible has masked a part.
     if not places or is_masked(json.dumps(places)):
         return ""
+    run = replace(run, inherited={**run.inherited, **_waivers_option(moves, run)})
     if all(move.fails_back_without_rewrite for move in moves if move.moved):
         run = replace(run, inherited={**run.inherited, "rewrite_config": False})
     if not has_one_master:
@@ -235,6 +237,13 @@ def failback(moves: Sequence[Move], run: Invocation, has_one_master: bool) -> st
     return _render_playbook_command("failover", {"master_name": name, "target": was, "expected_master": now}, run)
 
 
+def _waivers_option(moves: Sequence[Move], run: Invocation) -> dict[str, str]:
+    """Return the option ``waivers`` if the failback needs more of them than the run had."""
+    own = list(listed(run.inherited.get("waivers")))
+    needed = with_failback_waivers(own, moves)
+    return {"waivers": ",".join(needed)} if needed != own else {}
+
+
 def failback_answers(moves: Sequence[Move], run: Invocation, has_one_master: bool) -> str:
     """Say what to launch in AWX for the failback, and with which answers. See :func:`failback` for the arguments."""
     places = origins(moves)
@@ -244,17 +253,17 @@ def failback_answers(moves: Sequence[Move], run: Invocation, has_one_master: boo
     else:
         playbook, options = "move_back", {"targets": ",".join(f"{name}={was}" for name, (was, _now) in places.items())}
     # The inventory and the credentials reach the next job anyway, so only this job's answers are repeated.
-    answers = _extra_variables_for(run, run.names_of(playbook), options)
-    is_everyday = answers.keys() <= {"sentinels", "not_after", *options}
+    answers = _extra_variables_for(run, run.names_of(playbook), {**options, **_waivers_option(moves, run)})
+    is_everyday = answers.keys() <= {"sentinels", "not_after", "waivers", *options}
     of_one_master = "Sentinel switchover" if is_everyday else "Sentinel maintenance window"
-    listed = " ".join(
+    words = " ".join(
         f"{name}={','.join(map(str, value)) if isinstance(value, list) else value}" for name, value in answers.items()
     )
     limit = run.deployment_limit and f" and the limit {run.deployment_limit}"
     is_unwritable = all(move.fails_back_without_rewrite for move in moves if move.moved)
     first = "set redis_ha_rewrite_config to false in the inventory. Then " * is_unwritable
     # A full stop would be copied with the last value.
-    return f"In AWX, {first}launch {of_one_master if has_one_master else 'Sentinel move back'} with {listed}{limit}"
+    return f"In AWX, {first}launch {of_one_master if has_one_master else 'Sentinel move back'} with {words}{limit}"
 
 
 def resume(run: Invocation, deadlines: Collection[str] = (), expected_master: str = "") -> str:

@@ -31,6 +31,7 @@ from .._terminal.moves import drill_lines
 from .checks import waived_for_a_move
 from .drill_units import unit_of, wrong_units
 from .history import read_history
+from .rolling.blocked_replicas import read_blockers
 
 
 @dataclass(frozen=True)
@@ -138,7 +139,19 @@ def refusal(run: DrillRun) -> str:
             f"{cause} Name the master's host in drill_host, or set redis_ha_address on that host to "
             f"{host_part(expected)}. Nothing was done."
         )
-    return _login_refusal(run)
+    return _login_refusal(run) or _successor_refusal(run)
+
+
+def _successor_refusal(run: DrillRun) -> str:
+    """Refuse if the priorities make Sentinel promote a replica that a switchover would refuse."""
+    replicas = [it for it in run.precheck.snapshot.nodes if it.in_sync and it.address != run.old_master]
+    best = min((it.replication.priority for it in replicas if it.replication.priority), default=None)
+    heirs = {it.address for it in replicas if it.replication.priority == best}
+    blockers = [it for it in read_blockers([run.precheck], run.precheck_waivers) if it.address in heirs]
+    if not heirs or heirs != {it.address for it in blockers}:
+        return ""
+    causes = " ".join(f"{it.detail}. {it.remedy}" for it in blockers)
+    return f"Sentinel would promote a replica that cannot take over: {causes} Nothing was done."
 
 
 def _login_refusal(run: DrillRun) -> str:
@@ -304,9 +317,13 @@ def window(run: DrillRun, result: Result) -> dict[str, Any]:
     if not result["changed"]:
         dry_run = {"lines": ["Nothing was stopped."], "skips_report": True}
         return {**ended, "has_plan": True, **({} if result["msg"] else dry_run)}
+    foreseen = {
+        "server_versions": run.precheck.snapshot.server_versions,
+        "foreseen_waivers": run.precheck.failback_waivers,
+    }
     return {
         **ended,
-        "results": history_moves({**result, "server_versions": run.precheck.snapshot.server_versions}, run.back.raw),
+        "results": history_moves({**result, **foreseen}, run.back.raw),
         "drill": result,
         "result": run.back.raw or {"skipped": True},
         "before": waived_for_a_move(run.precheck, run.precheck_waivers),

@@ -15,6 +15,7 @@ from .._common.host_match import LookUp, as_listed, host_part, no_dns, resolved_
 from .._common.results import Result
 from .._common.spelling import misspelt_host
 from .._records.health import MasterView
+from .._records.move import with_failback_waivers
 from .._records.parser import parse
 from .rolling.order import RefusalError
 from .rolling.state_file import StateFileError, explain, read_record
@@ -33,13 +34,16 @@ def plan_failback(seen: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         look_up: Asks DNS.
     """
     nothing: dict[str, Any] = {"refusal": "", "drains": [], "within_hosts": [], "planned": [], "lines": []}
+    waivers: list[str] = []
     masters = seen.get("masters") or {}
     wanted = {
         name: _as_listed(str(target), _nodes(masters.get(name) or {}), seen.get("hosts") or {}, look_up)
         for name, target in (seen.get("targets") or {}).items()
     }
     try:
-        wanted = wanted or dict(read_record(seen.get("state")).masters)
+        if not wanted:
+            record = read_record(seen.get("state"))
+            wanted, waivers = dict(record.masters), with_failback_waivers((), record.moves)
         if not wanted:
             raise StateFileError(
                 "Set move_back_targets to the node for each master, "
@@ -65,6 +69,7 @@ def plan_failback(seen: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         left_by.setdefault(host_part(str(masters[name]["master"])), {})[name] = away[name]
     return {
         "refusal": "",
+        "waivers": waivers,
         "drains": [{"host": host, "targets": targets} for host, targets in sorted(left_by.items())],
         "within_hosts": within,
         "planned": planned,

@@ -152,5 +152,6 @@
   become: false
   vars:
     __redis_ha_move_options: "{{ __drill_guard.move }}"
+    __redis_ha_failback_waivers: "{{ precheck_result.failback_waivers }}"
   register: __drill_back
   when: __drill_options.give_back

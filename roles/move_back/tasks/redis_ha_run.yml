@@ -51,6 +51,7 @@
       become: false
       vars:
         __redis_ha_move_options: "{{ __move_back_guard.move }}"
+        __redis_ha_failback_waivers: "{{ __move_back_way.waivers }}"
       register: move_back_result
       # Ansible would print the whole result of a failed drain. The role tells its cause once, at the end.
       failed_when: move_back_result is failed and not move_back_result.error | default(none)

@@ -13,6 +13,7 @@
       become: false
       vars:
         __redis_ha_move_options: "{{ __move_back_guard.move }}"
+        __redis_ha_failback_waivers: "{{ __move_back_way.waivers }}"
       register: __move_back_within
       loop: "{{ __move_back_way.within_hosts }}"
       loop_control:

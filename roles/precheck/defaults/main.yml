@@ -9,6 +9,7 @@ precheck_max_lag_bytes: "{{ redis_ha_max_lag_bytes | default(10485760) }}"
 precheck_min_sentinels: "{{ redis_ha_min_sentinels | default(0) }}"
 precheck_max_info_age: 30.0
 precheck_max_link_silence: 30.0
+precheck_strategy: "auto"
 precheck_patience: 3.0
 precheck_check_config_writable: false
 precheck_waivers: []

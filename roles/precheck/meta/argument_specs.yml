@@ -46,6 +46,14 @@ argument_specs:
           - Maximum time in seconds since a replica last heard from the master.
         type: float
         default: 30.0
+      precheck_strategy:
+        description:
+          - The O(redis_ha.sentinel.failover#module:strategy) of the coming switchover. A role that runs the pre-check
+            passes its own.
+        type: str
+        choices: [auto, fenced, coordinated, plain]
+        default: auto
+        version_added: 2.0.0
       precheck_patience:
         description:
           - How many seconds to keep retrying checks whose problem may clear up by itself.

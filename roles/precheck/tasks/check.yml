@@ -11,6 +11,7 @@
     max_lag_bytes: "{{ __precheck_options.max_lag_bytes }}"
     max_info_age: "{{ __precheck_options.max_info_age }}"
     max_link_silence: "{{ __precheck_options.max_link_silence }}"
+    strategy: "{{ __precheck_options.strategy }}"
     patience: "{{ __precheck_options.patience }}"
     check_config_writable: "{{ __precheck_options.check_config_writable }}"
   register: precheck_result

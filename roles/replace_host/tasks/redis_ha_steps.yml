@@ -41,6 +41,7 @@
         new_host: "{{ __replace_host_options.new }}"
         ports: "{{ __replace_host_options.ports }}"
         compare: true
+        accept_loss: "{{ __replace_host_options.move_accept_loss }}"
         waivers: "{{ __replace_host_options.waivers }}"
         rewrite_config: "{{ __replace_host_options.rewrite_config }}"
         not_after: "{{ __replace_host_options.not_after | default(omit, true) }}"

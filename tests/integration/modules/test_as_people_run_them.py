@@ -149,24 +149,28 @@ def test_drain_plan_warns_when_host_outage_would_break_min_replicas_to_write() -
 
 
 @pytest.mark.parametrize("server", specs_to_test(*known_specs()))
-def test_loadmodule_in_included_file_warns_only_where_restart_would_fail(server: str, tmp_path: Path) -> None:
+def test_loadmodule_in_included_file_is_refused_only_where_restart_would_fail(server: str, tmp_path: Path) -> None:
     build_module(tmp_path)
     included = tmp_path / "modules.conf"
     included.write_text(f"loadmodule {tmp_path}/idle.so\n")
     with Deployment(server, node_config=[f"include {included}"], sentinels=1, replicas=1) as deployment:
         old, found = deployment.master(), findings(deployment).get("included_users")
         moved = ask(deployment, "failover")
-        assert moved["outcome"] == "switched", moved["msg"]
-        try:
+        if found is None:
+            assert moved["outcome"] == "switched", moved["msg"]
             old.restart()
-        except LabError:
-            assert found is not None
-        else:
-            assert found is None, "it warns of what does no harm"
             return
-        assert f"loadmodule lines in the included file {included}" in warnings(moved)
+        assert (moved["error"], f"in the included file {included}" in moved["msg"]) == ("included_users", True)
+        assert ask(deployment, "failover", waivers=["included_users"], check_mode=True)["outcome"] == "planned"
+        (replica,) = deployment.replicas()
+        replica.command("CONFIG", "REWRITE")
+        with pytest.raises(LabError):
+            replica.restart()
         included.write_text("")
-        send(found["remedy"], ["CONFIG REWRITE"], [deployment.master()])
+        send(found["remedy"], ["CONFIG REWRITE"], [old])
+        replica.start()
+        deployment.wait_ready()
+        assert ask(deployment, "failover")["outcome"] == "switched"
         for node in deployment.nodes():
             node.restart()
             assert "idle" in str(node.command("MODULE", "LIST"))
@@ -174,7 +178,7 @@ def test_loadmodule_in_included_file_warns_only_where_restart_would_fail(server:
 
 
 @pytest.mark.parametrize("server", servers(since="7.0"))
-def test_modules_on_the_command_line_get_a_warning_whose_remedy_survives_a_failover(
+def test_modules_on_the_command_line_get_a_refusal_whose_remedy_survives_a_failover(
     server: str, tmp_path: Path
 ) -> None:
     build_module(tmp_path / "modules", "ReJSON")
@@ -186,7 +190,7 @@ def test_modules_on_the_command_line_get_a_warning_whose_remedy_survives_a_failo
         deployment.wait_for(lambda: not ask(deployment, "health_check").get("failed"), 30, "a passing pre-check")
         found = findings(deployment)["module_arguments"]
         assert all(node.address in found["detail"] for node in deployment.nodes())
-        assert found["detail"] in warnings(ask(deployment, "failover", check_mode=True))
+        assert found["detail"] in ask(deployment, "failover")["msg"]
         status = ask(deployment, "status_info", fail_on="warning")
         assert (status["status"], bool(status.get("failed"))) == ("warning", False), status["msg"]
 
@@ -202,8 +206,12 @@ def test_modules_on_the_command_line_get_a_warning_whose_remedy_survives_a_failo
         for node in deployment.replicas():
             follow_the_remedy(node)
         deployment.wait_for(lambda: not ask(deployment, "health_check").get("failed"), 30, "a passing pre-check")
-        assert ask(deployment, "failover")["outcome"] == "switched"
+        moved = ask(deployment, "failover", waivers=["module_arguments"])
+        assert (moved["outcome"], f"left out on {old.address}" in warnings(moved)) == ("switched", True), moved
         assert findings(deployment)["module_arguments"]["servers"] == [old.address]
+        assert ["loadmodule" in it.config_path.read_text() for it in deployment.nodes()] == [False, True, True]
+        assert "replicaof" not in deployment.master().config_path.read_text()
+        old.command("CONFIG", "REWRITE")
         with pytest.raises(LabError, match="Can't load module"):
             old.restart()
         follow_the_remedy(old)

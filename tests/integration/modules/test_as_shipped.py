@@ -19,7 +19,7 @@ from lab.checkout import CHECKOUT
 from lab.clients.recorder import Access, Recorder
 from lab.clients.remote_view import RemoteClientProxy
 from lab.runners.modules import run_module
-from lab.runners.remedies import unexpected_checks
+from lab.runners.remedies import first_printed_command, unexpected_checks
 from lab.servers.deployment import ServerPlacement
 
 Result = dict[str, Any]
@@ -46,8 +46,8 @@ def run(module: str, deployment: Deployment, **options: Any) -> Result:
     return run_module(module, **{"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", **options})
 
 
-def moves_under_load(deployment: Deployment, warnings: Sequence[str] = (), **options: Any) -> Result:
-    """The pre-check has these warnings alone, and the master is moved without a lost write."""
+def moves_under_load(deployment: Deployment, warnings: Sequence[str] = (), back: bool = True, **options: Any) -> Result:
+    """The pre-check has these warnings alone, the master is moved without a lost write, and the failback works."""
     connection = {name: value for name, value in options.items() if name != "rewrite_config"}
     checks = run("health_check", deployment, **connection)["checks"]
     assert [(it["name"], it["status"]) for it in unexpected_checks(checks)] == [
@@ -62,6 +62,12 @@ def moves_under_load(deployment: Deployment, warnings: Sequence[str] = (), **opt
         recorder.wait_for_writes(50)
         assert recorder.finish(deployment.master().address).writes_lost == 0
     assert deployment.master() is not old_master
+    if back:
+        module, printed = first_printed_command(result["way_back"])
+        passwords = {name: value for name, value in options.items() if name.endswith(("_password", "_commands"))}
+        assert "waivers" not in printed
+        failback = run_module(module, **printed | passwords)
+        assert (failback["lossless"], deployment.master()) == (True, old_master), failback["msg"]
     return result
 
 
@@ -82,7 +88,7 @@ def test_kolla_config_switches_over_and_old_master_is_demoted_after_config_reset
     with started("redis-7.0", 5, 60, **with_password(["appendonly yes"])) as deployment:
         first_host = (deployment.master(), deployment.sentinels[0])
         templates = [process.config_path.read_text() for process in first_host]
-        moves_under_load(deployment, redis_password=PASSWORD)
+        moves_under_load(deployment, back=False, redis_password=PASSWORD)
         master = deployment.master()
         for sentinel in deployment.sentinels[1:]:
             # Sentinel waits four of these periods before it demotes a node, so only the module can be in time.
@@ -118,14 +124,23 @@ def test_bitnami_chart_config_switches_over_without_loss(tmp_path: Path) -> None
     nodes["sentinel_master_config"].append(f"sentinel client-reconfig-script {{name}} {script}")
     sentinels = {"sentinel_config": [f"requirepass {PASSWORD}", *HOST_NAMES], "sentinel_auth": (None, PASSWORD)}
     with started("redis-8.2", 60, 180, **nodes, **sentinels) as deployment:
+        for sentinel in deployment.sentinels:
+            sentinel.stop()
+            sentinel.config_path.write_text(
+                sentinel.config_path.read_text().replace("monitor mymaster 127.0.0.1", "monitor mymaster localhost")
+            )
+        for sentinel in deployment.sentinels:
+            sentinel.start()
         deployment.ask_every_second()
         for node in deployment.nodes():
             start_without_a_file(node)
         deployment.wait_ready()
-        moves_under_load(deployment, ["config_file"], redis_password=PASSWORD, sentinel_password=PASSWORD)
+        moved = moves_under_load(deployment, ["config_file"], redis_password=PASSWORD, sentinel_password=PASSWORD)
         labelled = tmp_path / "labelled"
         deployment.wait_for(labelled.exists, 10, "the script")
-        assert set(labelled.read_text().split()) <= {f"localhost:{deployment.master().port}"}
+        assert set(labelled.read_text().split()) <= {
+            f"localhost:{moved[it]['port']}" for it in ("old_master", "new_master")
+        }
 
 
 def test_dandydeveloper_chart_config_switches_over_without_loss() -> None:
@@ -137,7 +152,7 @@ def test_dandydeveloper_chart_config_switches_over_without_loss() -> None:
     with started("redis-8.2", 10, 180, parallel_syncs=5, node_config=lines) as deployment:
         # The lab monitors the first master at its own address, not at that of its service. So it will be listed at both.
         # Here only the replicas have service addresses, so all Sentinels seem to share the master's host.
-        moved = moves_under_load(deployment, warnings=[*["takeover_replication"] * 2, "sentinel_placement"])
+        moved = moves_under_load(deployment, warnings=[*["takeover_replication"] * 2, "sentinel_placement"], back=False)
         assert moved["new_master"]["host"].startswith("127.0.1.")
 
 

@@ -38,9 +38,9 @@ def test_coordinated_switchover_without_password_warns_and_explains_unblocking_s
             run_module("failover", **module_arguments(deployment, redis_password="secret", check_mode=True))
         )
         a.command("CONFIG", "SET", "masterauth", "")
-        planned = run_module("failover", **module_arguments(deployment, check_mode=True))
+        planned = run_module("failover", **module_arguments(deployment, strategy="coordinated", check_mode=True))
         assert (planned["outcome"], planned["strategy"]) == ("planned", "coordinated"), planned
-        failed = run_module("failover", **module_arguments(deployment))
+        failed = run_module("failover", **module_arguments(deployment, strategy="coordinated"))
         for result in (planned, failed):
             assert re.search("without checking that node's masterauth, .* Set redis_password", warnings(result)), result
         assert failed["failed"]
@@ -145,7 +145,7 @@ def test_refusal_of_target_names_missing_redis_password_as_cause() -> None:
     ) as deployment:
         target = deployment.replicas()[0].address
         given = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", "target": target}
-        refused = run_module("failover", **given)
+        refused = run_module("failover", **given, strategy="coordinated")
         assert (refused["error"], refused["msg"].count("for a password")) == ("target_not_steerable", 1)
         assert refused["remedy"] == "Export REDIS_PASSWORD, or set redis_password."
         assert run_module("failover", **given, redis_password="of-the-nodes")["outcome"] == "switched"

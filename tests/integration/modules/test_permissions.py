@@ -351,7 +351,7 @@ def documented(certain: bool) -> Steps:
                 for phase in set(phases.split(", ")) - {"none"}:
                     if not certain or not phase.startswith("("):
                         steps.setdefault((kind, command, phase.strip("()")), set()).update(servers)
-        for permission, phase in re.findall(r"^\| `\+(\w+\\\|\w+)` \| .*?step (\w+)", section, re.MULTILINE):
+        for permission, phase in re.findall(r"^\| `\+(\w+(?:\\\|\w+)?)` \| .*?step (\w+)", section, re.MULTILINE):
             command = permission.replace("\\|", " ").upper()
             steps[kind, command, phase] = set(everybody if command != "ACL DRYRUN" else {"new master"})
     return {key: frozenset(servers) for key, servers in steps.items()}

@@ -131,7 +131,6 @@ def test_replica_lacking_acl_user_in_use_on_master_is_not_promoted() -> None:
     with Deployment() as deployment:
         master, first, second = deployment.nodes()
         master.command("ACL", "SETUSER", "app", *rules)
-        assert found(deployment) == {("takeover_users", "warning")}, "nobody is connected as that user"
         with logged_in(master, username="app", password="a-secret-of-the-app"):
             assert found(deployment) == {("takeover_users", "warning"), ("takeover_users", "critical")}
             result = refused(deployment, "takeover_users")
@@ -305,7 +304,7 @@ def test_replica_without_persistence_is_skipped_despite_best_priority() -> None:
         _master, preferred, other = deployment.nodes()
         assert found(deployment) == {("takeover_settings", "warning")}
         only = move(deployment, check_mode=True, target=preferred.address)
-        assert (only["outcome"], "appendonly" in " ".join(only["notes"])) == ("planned", True)
+        assert (only["error"], "the replica saves nothing" in only["msg"]) == ("takeover_settings", True)
         assert "appendonly" in " ".join(moved(deployment)["notes"])
         assert deployment.master() is other
 

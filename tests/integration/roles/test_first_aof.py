@@ -5,59 +5,21 @@
 
 from __future__ import annotations
 
-import os
-import re
-import signal
-from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 from lab import Deployment, Process
-from lab.faults.aof_rewrites import LINK_AGE_S, routine_rewrites
-from lab.releases.records import HOSTS, inventory_for_examples
+from lab.faults.aof_rewrites import LINK_AGE_S, is_writing, routine_rewrites, with_aof, writing_its_first_file
+from lab.releases.records import inventory_for_examples
 from lab.runners.modules import run_module
 from lab.runners.playbooks import PlaybookRun, Workspace
 from lab.servers.binaries import MAIN_SPECS, specs_to_test
-from lab.sites.host_maintenance import RESTART, DowntimeTracker, Restarter, shorten_sentinel_info_period
+from lab.sites.host_maintenance import RESTART, DowntimeTracker, Restarter
 
 pytestmark = pytest.mark.timeout(900)
-KEYS = 1000
-
-
-def started(server: str = "redis-7.0") -> Deployment:
-    # Valkey 9.1 would keep a snapshot that it has received on disk as the new file.
-    lines = ["appendonly yes", "repl-diskless-load swapdb"]
-    return Deployment(server, host=HOSTS, down_after_ms=30_000, node_config=lines)
-
-
-def is_writing(node: Process) -> bool:
-    info = node.command("INFO")
-    return bool(info["aof_rewrite_in_progress"] or info["aof_rewrite_scheduled"])
-
-
-@contextmanager
-def writing_its_first_file(deployment: Deployment, node: Process) -> Iterator[None]:
-    """Give a replica a full resync, after which it needs a second for each key of its file, until the block ends."""
-    shorten_sentinel_info_period(deployment.sentinels)
-    master = deployment.master()
-    master.command("MSET", *(word for number in range(KEYS) for word in (f"key:{number}", 1)))
-    deployment.wait_for(lambda: not any(map(is_writing, deployment.nodes())), 60, "the files of the start")
-    node.command("CONFIG", "SET", "rdb-key-save-delay", 1_000_000)
-    node.command("REPLICAOF", "NO", "ONE")
-    node.command("SET", "diverged", 1)
-    node.command("REPLICAOF", master.host, master.port)
-    deployment.wait_for(lambda: node.command("INFO")["aof_rewrite_in_progress"], 60, "the full resync")
-    try:
-        deployment.wait_ready()
-        yield
-    finally:
-        # The node then begins again, without the delay.
-        node.command("CONFIG", "SET", "rdb-key-save-delay", 0)
-        os.kill(int(re.findall(r"rewriting started by pid (\d+)", node.log_text())[-1]), signal.SIGUSR1)
 
 
 @pytest.mark.parametrize(
@@ -65,8 +27,8 @@ def writing_its_first_file(deployment: Deployment, node: Process) -> Iterator[No
     specs_to_test(*MAIN_SPECS),
 )
 @pytest.mark.timed
-def test_switchover_avoids_or_warns_about_replica_still_writing_first_aof(server: str) -> None:
-    with started(server) as three:
+def test_switchover_avoids_or_awaits_replica_still_writing_first_aof(server: str) -> None:
+    with with_aof(server) as three:
 
         def failover(**options: Any) -> dict[str, Any]:
             return run_module("failover", sentinels=three.sentinel_addresses, master_name="mymaster", **options)
@@ -74,7 +36,7 @@ def test_switchover_avoids_or_warns_about_replica_still_writing_first_aof(server
         first, other = sorted(three.replicas(), key=lambda it: it.command("INFO")["run_id"])
         with writing_its_first_file(three, first):
             named = failover(target=first.address, check_mode=True)
-            assert f"warning: {first.address} is still writing its append-only file" in str(named["notes"])
+            assert f"waits up to 120 s for the append-only file of {first.address}" in str(named["notes"])
             moved = failover()
             assert (moved["outcome"], three.master()) == ("switched", other), moved["msg"]
             assert f"preferred to {first.address}, which is writing its append-only file" in str(moved["notes"])
@@ -83,23 +45,23 @@ def test_switchover_avoids_or_warns_about_replica_still_writing_first_aof(server
 
 
 @pytest.mark.parametrize("server", specs_to_test(*MAIN_SPECS))
-def test_plan_warns_of_a_first_rewrite_on_an_old_link_but_not_of_a_routine_one(server: str) -> None:
-    with started(server) as three:
+def test_plan_awaits_a_first_rewrite_on_an_old_link_but_not_a_routine_one(server: str) -> None:
+    with with_aof(server) as three:
         first, routine = three.replicas()
 
-        def warns(node: Process) -> bool:
+        def waits(node: Process) -> bool:
             asked = {"sentinels": three.sentinel_addresses, "master_name": "mymaster", "target": node.address}
             planned = run_module("failover", **asked, check_mode=True)
             assert not planned.get("failed"), planned["msg"]
-            return "is still writing its append-only file" in str(planned["notes"])
+            return "for the append-only file" in str(planned["notes"])
 
         with routine_rewrites(three, routine, 600):
-            assert (warns(routine), is_writing(routine)) == (False, True)
+            assert (waits(routine), is_writing(routine)) == (False, True)
         with writing_its_first_file(three, first):
             three.wait_for(
                 lambda: first.command("INFO")["aof_current_rewrite_time_sec"] > LINK_AGE_S, 60, "an old link"
             )
-            assert warns(first)
+            assert waits(first)
 
 
 def restart(workspace: Workspace, folder: Path, three: Deployment, node: Process, **more: Any) -> PlaybookRun:
@@ -119,7 +81,7 @@ def restart(workspace: Workspace, folder: Path, three: Deployment, node: Process
 def test_rolling_maintenance_does_not_restart_node_until_first_aof_is_written(
     workspace: Workspace, tmp_path: Path
 ) -> None:
-    with started() as three, ThreadPoolExecutor() as pool:
+    with with_aof() as three, ThreadPoolExecutor() as pool:
         node = three.replicas()[0]
         process_id = node.pid
 

@@ -9,11 +9,13 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable
+from dataclasses import replace
 from functools import partial
 from typing import Callable, NamedTuple
 
 from ..._model.address import Address
 from ..._model.finding import CRITICAL, WARNING, Check, not_known, ok
+from ..._model.hints import ACCEPT_LOSS, WAIVE
 from ..._model.hold import is_held
 from ..._model.snapshot import Snapshot
 from ..._state.eligibility import assess_replicas
@@ -49,8 +51,8 @@ class Aspect(NamedTuple):
 ASPECTS = {
     DATA: Aspect(
         compare_data,
-        "Each replica has [the master's data](#the-comparison-with-the-master), and no keys of its own. A warning if "
-        "the master has more loaded scripts.",
+        "Each replica has [the master's data](#the-comparison-with-the-master), would keep them as the master, and has "
+        "no keys of its own. A warning if the master has more loaded scripts.",
         "no difference was found between the data of the compared replicas and the master",
     ),
     USERS: Aspect(
@@ -74,8 +76,9 @@ ASPECTS = {
     ),
     SETTINGS: Aspect(
         compare_settings,
-        "Each replica has the master's settings. Critical if the master's load exceeds its `maxclients`, `databases` or"
-        " `client-query-buffer-limit`, or if it is nearly full and only it evicts.",
+        "Each replica has the master's settings. Critical if only the master saves its data, if the replica lacks a "
+        "port that clients use, if the master's load exceeds its `maxclients`, `databases` or "
+        "`client-query-buffer-limit`, or if it is nearly full and only it evicts.",
         "no relevant difference was found between the settings of the compared replicas and the master",
         ("settings", "CONFIG GET"),
     ),
@@ -115,7 +118,7 @@ class Comparison(NamedTuple):
     def loss(self) -> str:
         """The reason why promoting this replica loses data, or an empty string if none is known."""
         lost = self.at_least(Weight.LOSS)
-        return f"{self.address} lacked data before the move: {described(lost)}" if lost else self.early_expiry
+        return f"{self.address} differed from the old master in {described(lost)}" if lost else self.early_expiry
 
     def obstacles(self, waivers: Collection[str] = (), accept_loss: bool = False) -> list[Check]:
         """Return the critical findings that block this replica's promotion.
@@ -138,8 +141,8 @@ def by_check(differences: Collection[Difference]) -> list[list[Difference]]:
 def how_to_override(differences: list[Difference]) -> str:
     """Tell the user which option allows a switchover despite these critical differences of one check."""
     if differences[0].weight == Weight.LOSS:
-        return "Only if these data do not matter, set accept_loss to true."
-    return f"To move anyway, add {differences[0].check} to waivers."
+        return ACCEPT_LOSS
+    return WAIVE.format(check=differences[0].check)
 
 
 def compare(snapshot: Snapshot, address: Address) -> Comparison:
@@ -152,16 +155,46 @@ def compare(snapshot: Snapshot, address: Address) -> Comparison:
         return Comparison(address)
     if not master.is_master or replica.is_master or snapshot.master_is_down:
         return Comparison(address)
-    pair = Pair(master, replica, master.profile, replica.profile, instead_of_announcing(snapshot, master.address))
+    return _compare(
+        Pair(master, replica, master.profile, replica.profile, instead_of_announcing(snapshot, master.address))
+    )
+
+
+class Failback(NamedTuple):
+    """What the failback will need because of differences that the old master has before the switchover.
+
+    Attributes:
+        waivers: The checks that it must waive.
+        loss: Why it would need ``accept_loss``; empty if it would not.
+    """
+
+    waivers: tuple[str, ...] = ()
+    loss: str = ""
+
+
+def foresee_failback(snapshot: Snapshot, old_master: Address | None, new_master: Address) -> Failback:
+    """Compare two nodes as they will be after a switchover, when the data and the clients are on ``new_master``."""
+    old, new = snapshot.node(old_master), snapshot.node(new_master)
+    if old is None or new is None or old.profile is None or new.profile is None:
+        return Failback()
+    own = new.profile
+    profile = replace(old.profile, settings=own.settings, users=own.users, roles=own.roles, modules=own.modules)
+    found = _compare(Pair(replace(new, info=old.info), old, profile, old.profile))
+    lost = described(found.at_least(Weight.LOSS))
+    return Failback(
+        tuple(rows[0].check for rows in by_check([it for it in found.differences if it.weight == Weight.CRITICAL])),
+        lost and f"no failback is offered, because it would need accept_loss: {old.address} would differ in {lost}",
+    )
+
+
+def _compare(pair: Pair) -> Comparison:
     comparisons = (*(aspect.compare for aspect in ASPECTS.values()), compare_clocks)
     found = sorted((row for find in comparisons for row in find(pair)), key=lambda row: -row.weight)
     # If two comparisons report the same setting, keep the more severe difference.
     heaviest: dict[str, Difference] = {}
     for difference in found:
         heaviest.setdefault(difference.setting, difference)
-    return Comparison(
-        address, tuple(heaviest.values()), tuple(_unread(pair)), made=True, early_expiry=early_expiry(pair)
-    )
+    return Comparison(pair.replica.address, tuple(heaviest.values()), tuple(_unread(pair)), True, early_expiry(pair))
 
 
 def _unread(pair: Pair) -> Iterable[tuple[str, str]]:

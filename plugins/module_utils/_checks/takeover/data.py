@@ -15,7 +15,7 @@ from collections.abc import Iterator
 from ..._model.profile import keys_by_database
 from ..._model.snapshot import NodeView
 from ..._model.versions import skipped_commands
-from ..._state.eligibility import skipped_writes
+from ..._model.wording import joined
 from ..._state.saving import how_to_save
 from ..difference import Difference, Pair, Weight, counter
 
@@ -29,7 +29,8 @@ COPY_AGAIN = "force a full sync: stop the replica, remove its data files, start 
 
 def compare_data(pair: Pair) -> Iterator[Difference]:
     """Yield a difference for data that the replica lacks, and for keys that only the replica has."""
-    yield from _version_differences(pair)
+    yield from list(_version_differences(pair)) or _skipped_commands(pair)
+    yield from _search_writes(pair)
     yield from list(_databases(pair)) or _keys(pair)
     yield from _scripts(pair)
 
@@ -54,6 +55,36 @@ def _version_differences(pair: Pair) -> Iterator[Difference]:
             pair.replica.program,
             f"the replica skips every {', '.join(skipped)} of this master, and any such writes would be lost",
             f"Upgrade {pair.replica.address} to the master's version, and {COPY_AGAIN}.",
+        )
+
+
+def _skipped_commands(pair: Pair) -> Iterator[Difference]:
+    """Report commands that failed on the replica. The count includes those before its last full resync."""
+    address = pair.replica.address
+    if count := counter(pair.replica, "unexpected_error_replies"):
+        cause = "Upgrade it to the master's version" if pair.replica.older_than(pair.master) else "Fix that cause"
+        yield Difference(
+            DATA,
+            Weight.LOSS,
+            "skipped commands",
+            "0",
+            str(count),
+            "the replica could not run these commands of its master, and their writes would be lost",
+            f"The log of {address} says why they failed. {cause}, and {COPY_AGAIN}. If it has done a full resync since"
+            " the last such error, send it CONFIG RESETSTAT instead, because a resync does not clear the count.",
+        )
+
+
+def _search_writes(pair: Pair) -> Iterator[Difference]:
+    if commands := joined(pair.of_master.rising_writes):
+        yield Difference(
+            DATA,
+            Weight.LOSS,
+            "search dictionaries or aliases",
+            "being changed",
+            "would miss changes",
+            f"a client is sending {commands}, which RediSearch 2 still acknowledges after the master's demotion",
+            f"Stop the clients that send {commands} until the switchover is over.",
         )
 
 
@@ -104,13 +135,8 @@ def _find_missing_keys(pair: Pair, missing: int, apart_bytes: int) -> tuple[Weig
             f"the replica has evicted {evicted} keys and has replica-ignore-maxmemory no; what it lacks would be lost"
         )
         return Weight.LOSS, text, "replica-ignore-maxmemory"
-    skipped = skipped_writes(pair.replica)
-    if missing > apart_bytes // MIN_BYTES_PER_KEY and (skipped or not apart_bytes):
-        return (
-            Weight.LOSS,
-            f"{skipped or 'the replica has fewer keys at the same offset'}, and what it lacks would be lost",
-            "",
-        )
+    if missing > 0 and not apart_bytes:
+        return Weight.LOSS, "the replica has fewer keys at the same offset, and what it lacks would be lost", ""
     return None
 
 

@@ -21,7 +21,7 @@ from ..._model.settings_table import (
     ON_OR_OFF,
     consequence_within_a_version,
 )
-from ..._model.snapshot import NodeView
+from ..._model.snapshot import NodeView, is_loopback
 from ..._state.eligibility import NEARLY_FULL, NO_EVICTION
 from ..._state.markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
 from ..._state.saving import how_to_save, lacks_config_file
@@ -101,8 +101,16 @@ def _has_no_effect(pair: Pair, name: str) -> bool:
 
 
 def _evidence(pair: Pair, name: str) -> str:
-    """Describe how the master's current load exceeds this setting of the replica, or return an empty string."""
+    """Say why this setting of the replica is certain to do harm, or return an empty string."""
     master, clients = pair.master, pair.of_master.clients
+    if name in ("appendonly", "save"):
+        saves_nothing = (pair.values("appendonly")[1], pair.values("save")[1]) == ("no", "")
+        return "the replica saves nothing to disk" if saves_nothing else ""
+    if name in ("port", "tls-port"):
+        # A client on the master's own host, such as an exporter, does not follow the master to another one.
+        rows = (row for row in (clients.rows if clients else ()) if row.local_port == pair.values(name)[0])
+        is_used = any(is_loopback(master.address.host) or not is_loopback(row.host) for row in rows)
+        return "clients are connected to that port of the master now" if is_used else ""
     if name == "maxmemory-policy":
         limit = pair.replica.number("maxmemory")
         full = limit and counter(master, "used_memory") > NEARLY_FULL * limit

@@ -82,11 +82,12 @@ def _difference(pair: Pair, name: str, finding: Finding) -> Difference:
         consequence = "that user could not log in with at least one password that the master accepts"
     elif what == "requirepass":
         consequence = "that user might be unable to log in"
-    weight = Weight.HARMFUL
+    # A user without a connection may belong to an application that connects for each request.
+    weight = Weight.CRITICAL
     if not less:
         weight, consequence = Weight.SLIGHT, "that user might have more access than now"
     elif connections:
-        weight, consequence = Weight.CRITICAL, f"{consequence}, and has connections to the master now"
+        consequence += ", and has connections to the master now"
     remedy = (
         f"On {pair.replica.address}: ACL SETUSER {user} reset, followed by the rules that ACL LIST shows for that user"
         " on the master"

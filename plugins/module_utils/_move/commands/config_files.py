@@ -15,9 +15,10 @@ from ..._client.config_file import has_no_file, rewrite_config
 from ..._client.connection import Client, raise_first_error
 from ..._model.address import Address
 from ..._model.errors import LinkError, ServerError
-from ..._model.notes import ROLE_SAVED, no_config_file, not_saved_warning, warning
+from ..._model.notes import ROLE_SAVED, no_config_file, not_saved_warning, rewrite_left_out, warning
 from ..._model.profile import has_only_failed_rewrites
 from ..._state.commands import may
+from ..._state.saving import is_broken_by_rewrite
 from ..context import Run
 
 NOT_REWRITTEN = (
@@ -26,8 +27,13 @@ NOT_REWRITTEN = (
 )
 
 
+def may_save(run: Run, address: Address) -> bool:
+    """Return whether ``rewrite_config`` is set, and the node would still start after ``CONFIG REWRITE``."""
+    return run.request.rewrite_config and not is_broken_by_rewrite(run.snapshot.node(address))
+
+
 def rewrite(run: Run, client: Client, *first: tuple[object, ...], once: bool = False) -> None:
-    """Send ``CONFIG REWRITE`` to a node, unless the ``rewrite_config`` option is false.
+    """Send ``CONFIG REWRITE`` to a node, unless :func:`may_save` rules that out.
 
     ``first`` are extra commands that are always sent, ahead of the rewrite in the same pipeline. With ``once``, they
     are not sent again if the connection closes. A rejected rewrite is recorded as unfinished work for the operator. A
@@ -37,10 +43,10 @@ def rewrite(run: Run, client: Client, *first: tuple[object, ...], once: bool = F
         LinkError: The node cannot be queried.
         ReplyError: It refuses one of ``first``.
     """
-    if not run.request.rewrite_config:
+    if not may_save(run, client.address):
         if first:
             raise_first_error(client.send(list(first), None, once)())
-        run.note(NOT_REWRITTEN)
+        run.note(rewrite_left_out(client.address) if run.request.rewrite_config else NOT_REWRITTEN)
         return
     record, address = run.record, client.address
     refusal = rewrite_config(client, *first, once=once)
@@ -81,6 +87,9 @@ def try_to_save_roles(run: Run, addresses: Iterable[Address]) -> None:
     """
     errors: dict[Address, str] = {}
     for address in _unsaved(run, addresses):
+        if not may_save(run, address):
+            run.note(rewrite_left_out(address))
+            continue
         try:
             error = rewrite_config(run.pool.node(address))
         except LinkError as lost:

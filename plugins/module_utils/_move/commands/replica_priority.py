@@ -19,7 +19,7 @@ from ..._model.notes import warning
 from ..._model.role_changes import RoleChanges
 from ..._plan.plan import PriorityOverride
 from ..context import Run
-from .config_files import rewrite
+from .config_files import may_save, rewrite
 
 
 @contextmanager
@@ -109,7 +109,7 @@ class PriorityOverrides:
             if read_role_changes(client) == self._changes_before[override.address]:
                 return
         rewrite(self._run, client, setting)
-        if not self._run.request.rewrite_config:
+        if not may_save(self._run, override.address):
             self._warn_if_saved_by_sentinel(override, read_role_changes(client))
 
     def _warn_if_saved_by_sentinel(self, override: PriorityOverride, now: RoleChanges) -> None:
@@ -118,7 +118,7 @@ class PriorityOverrides:
             self._run.note(
                 warning(
                     f"Sentinel may have saved the temporary replica-priority {override.raised} in the configuration"
-                    f" file of {override.address}, and rewrite_config is false.",
+                    f" file of {override.address}, which this run does not rewrite.",
                     f"If the file has that value, change it to {override.priority}.",
                 )
             )

@@ -62,7 +62,8 @@ def _ask_candidates(run: Run, plan: Plan) -> None:
             raise answer
 
 
-def _refuse_if_late(run: Run) -> None:
+def refuse_if_late(run: Run) -> None:
+    """Raise ``RefusedError`` if the deadline ``not_after`` has passed."""
     latest_s = run.request.not_after_s
     if latest_s is not None and run.clock.wall_s() > latest_s:
         raise failure("too_late", f"it is past not_after ({run.request.not_after})")
@@ -78,7 +79,7 @@ def refuse_if_disturbed(run: Run, plan: Plan, leader: Address) -> SentinelPoll:
             raised if the user has cancelled the run, or the ``not_after`` deadline has passed.
     """
     run.stop_if_requested()
-    _refuse_if_late(run)
+    refuse_if_late(run)
     poll = poll_sentinels(run, tilt=True)
     if poll.unreachable:
         poll = poll_sentinels(run, tilt=True)

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.config_files import role_changers
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.context import AFTER, BEFORE
-from unit.builders import L0, L1, L2, OM, R, S, master_node, replica_node
+from unit.builders import L0, L1, L2, OM, R, S, master_entry, master_node, replica_node
 from unit.situations import (
     Case,
     after,
@@ -27,12 +27,34 @@ OF_THE_IMAGE = ("/usr/local/lib/redis/modules//rejson.so",)
 NO_ARGUMENTS = ("no node with a configuration file is known to get modules on its command line",)
 
 
+DOWN = views(master=master_entry(flags=frozenset({"master", "s_down", "o_down"})))
+
 CASES = [
+    Case(
+        "the official image in an outage",
+        "module_arguments",
+        before(DOWN, nodes=nodes(replica_node(R, info=FILE, module_paths=OF_THE_IMAGE))),
+        "warning",
+        (
+            "modules are loaded with --loadmodule on 10.0.0.2:6379. If a node can write its configuration file,"
+            " every switchover, failover or CONFIG REWRITE adds them to it, and then the node cannot start again",
+        ),
+    ),
+    Case(
+        "a user is included in an outage",
+        "included_users",
+        before(DOWN, nodes=nodes(replica_node(R, info=FILE, included={"user": ("/users.conf",)}))),
+        "warning",
+        (
+            "10.0.0.2:6379 has user lines in the included file /users.conf: a CONFIG REWRITE, as in a switchover or"
+            " failover, repeats them in /etc/redis.conf, and then the node cannot start",
+        ),
+    ),
     Case(
         "the official image",
         "module_arguments",
         before(nodes=nodes(master_node(info=FILE, module_paths=OF_THE_IMAGE))),
-        "warning",
+        "critical",
         (
             "modules are loaded with --loadmodule on 10.0.0.1:6379. If a node can write its configuration file,"
             " every switchover, failover or CONFIG REWRITE adds them to it, and then the node cannot start again",
@@ -63,7 +85,7 @@ CASES = [
         "a user is included",
         "included_users",
         before(nodes=nodes(master_node(info={"config_file": "/redis.conf"}, included={"user": ("/users.conf",)}))),
-        "warning",
+        "critical",
         (
             "10.0.0.1:6379 has user lines in the included file /users.conf: a CONFIG REWRITE, as in a switchover or"
             " failover, repeats them in /redis.conf, and then the node"
@@ -144,6 +166,8 @@ def test_config_rewrite_check_selects_only_nodes_that_change_role_and_have_file(
     steered = {"replica-priority": "1000000100", "min-replicas-to-write": "0", "min-replicas-max-lag": "10"}
     ours = nodes(master_node(info=FILE), replica_node(R, info=FILE), replica_node(S, info=FILE, config=steered))
     assert role_changers(before(nodes=ours), BEFORE) == [OM, R]
+    of_image = nodes(master_node(info=FILE, module_paths=OF_THE_IMAGE), replica_node(R, info=FILE))
+    assert role_changers(before(nodes=of_image), BEFORE) == [R]
     assert role_changers(before(nodes=nodes(master_node(info={"config_file": ""}))), BEFORE) == []
     moved = after(nodes=nodes_after(follower(OM, info=FILE), follower(S, info=FILE), new_master(info=FILE)))
     assert role_changers(moved, AFTER) == [OM, R]

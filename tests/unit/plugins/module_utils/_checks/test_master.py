@@ -11,6 +11,7 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.node_remedies import hold_before_demotion
 from unit.builders import OM, R, S, master_entry, master_node
 from unit.situations import (
+    BASELINE,
     Case,
     after,
     before,
@@ -30,6 +31,7 @@ TOOK_OVER = master_node(link={"replid": "b" * 40, "replid2": "a" * 40, "second_o
 
 HOLD_IT = hold_before_demotion(before().snapshot, [S])
 
+WITHOUT_LOGIN = [unreachable(it, "auth", "it asks for a password") for it in (OM, R, S)]
 CASES = [
     Case("it saves", "master_writable", before(), "ok", ("10.0.0.1:6379 has no failed save that blocks writes",), ""),
     Case(
@@ -112,6 +114,19 @@ CASES = [
         context=after(),
         status="ok",
         details=("10.0.0.2:6379 is the only master among 3 reachable nodes",),
+    ),
+    *(
+        case_after(
+            id=f"no login, {status}",
+            name="one_master",
+            context=after(nodes=WITHOUT_LOGIN, baseline=baseline),
+            status=status,
+            details=("The master 10.0.0.2:6379 cannot be queried: it asks for a password",),
+        )
+        for status, baseline in (
+            ("warning", replace(BASELINE, nodes=tuple(replace(it, reachable=False) for it in BASELINE.nodes))),
+            ("critical", BASELINE),
+        )
     ),
     case_after(
         id="two",

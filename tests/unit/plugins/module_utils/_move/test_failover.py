@@ -166,21 +166,22 @@ def test_coordinated_switchover_succeeds_when_only_sentinels_are_reachable(seed:
     for sentinel in world.sentinels.values():
         sentinel.coordinated = True
     world.cut_off |= {OM, R, S}
-    result = run(world)
+    assert (run(world)["error"], world.sent(TRIGGER)) == ("node_unreachable", [])
+    result = run(world, strategy="coordinated")
     assert (result["outcome"], result["strategy"], result["lossless"]) == ("switched", "coordinated", False)
     assert [row["following"] for row in result["replicas"]] == [True, True]
     assert world.lost() == 0
     assert_never_split(world)
 
 
-@pytest.mark.parametrize(("coordinated", "error"), [(True, "master_silent"), (False, "node_unreachable")])
-def test_a_master_that_has_just_died_is_left_to_sentinel(coordinated: bool, error: str) -> None:
+@pytest.mark.parametrize(("strategy", "error"), [("coordinated", "master_silent"), ("auto", "node_unreachable")])
+def test_a_master_that_has_just_died_is_left_to_sentinel(strategy: str, error: str) -> None:
     """It cannot hand over. After a failover that comes to nothing, the Sentinels would leave the dead master where it is for minutes."""
     world = World(1)
     for sentinel in world.sentinels.values():
-        sentinel.coordinated = coordinated
+        sentinel.coordinated = True
     world.nodes[OM].alive = False
-    result = run(world)
+    result = run(world, strategy=strategy)
     assert (result["outcome"], result["error"], result["changed"]) == ("refused", error, False)
     assert not world.sent(TRIGGER)
     world.advance(10.0)

@@ -253,8 +253,25 @@ def test_expired_or_not_yet_valid_certificate_prevents_coordinated_fallback(
 
 
 @pytest.mark.parametrize("kind", [ErrorKind.OTHER, ErrorKind.CERTIFICATE_NONCONFORMING])
-def test_tls_failure_affecting_only_module_falls_back_to_coordinated(kind: ErrorKind) -> None:
-    assert plan(failed_handshake(OM, kind)).strategy == "coordinated"
+def test_tls_failure_affecting_only_module_is_refused_and_offers_coordinated(kind: ErrorKind) -> None:
+    with pytest.raises(RefusedError) as refused:
+        plan(failed_handshake(OM, kind))
+    assert (refused.value.code, "set strategy to coordinated" in refused.value.remedy) == ("node_tls", True)
+    assert plan(failed_handshake(OM, kind), strategy="coordinated").strategy == "coordinated"
+
+
+@pytest.mark.parametrize(("unasked", "is_refused"), [((), False), ((OM,), True), ((R,), True), ((S,), True)])
+def test_auto_falls_back_to_coordinated_only_after_a_login_to_every_electable_node(
+    unasked: tuple[Address, ...], is_refused: bool
+) -> None:
+    known = (master_node(refused={"CLIENT PAUSE": "NOPERM"}), replica_node(R), replica_node(S))
+    seen = views(lambda v: replace(v, coordinated=True))
+    seen = replace(seen, nodes=tuple(gone(it.address) if it.address in unasked else it for it in known))
+    if is_refused:
+        with pytest.raises(RefusedError) as refused:
+            plan(seen)
+        assert refused.value.code == "node_unreachable"
+    assert plan(seen, strategy="coordinated" if is_refused else "auto").strategy == "coordinated"
 
 
 def test_replica_seen_down_by_only_one_sentinel_gets_priority_override() -> None:
@@ -328,7 +345,7 @@ def test_plan_says_in_one_line_why_it_expects_a_pause_of_over_a_second(
         ("plain", snapshot, "plain"),
         ("coordinated", lambda: views(lambda v: replace(v, coordinated=True)), "coordinated"),
         (
-            "auto",
+            "coordinated",
             lambda: replace(views(lambda v: replace(v, coordinated=True)), nodes=(gone(OM), gone(R))),
             "coordinated",
         ),

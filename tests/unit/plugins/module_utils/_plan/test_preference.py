@@ -154,8 +154,14 @@ def test_a_replica_that_rewrites_its_aof_is_passed_over_also_by_sentinel(state: 
         (replica_node(S, link={"priority": 200}), {}),
     ],
 )
-def test_promoting_a_replica_that_rewrites_its_aof_gets_a_warning(other: NodeView, request_: dict[str, Any]) -> None:
+def test_replica_that_rewrites_its_aof_is_awaited_unless_loss_is_accepted(
+    other: NodeView, request_: dict[str, Any]
+) -> None:
     planned = plan(rewriting(R), other, **request_)
+    assert (planned.new_master, planned.awaits_aof) == (R, True)
+    assert f"the switchover waits up to 120 s for the append-only file of {R}" in planned.notes
+    planned = plan(rewriting(R), other, accept_loss=True, **request_)
+    assert not planned.awaits_aof
     assert (planned.new_master, about_aof(planned)) == (R, [f"warning: {R} is still writing"])
 
 

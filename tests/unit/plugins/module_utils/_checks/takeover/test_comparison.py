@@ -13,7 +13,11 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.context import CheckContext
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.difference import Weight
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.registry import CHECKS
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.takeover.comparison import Comparison, compare
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.takeover.comparison import (
+    Comparison,
+    compare,
+    foresee_failback,
+)
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.profile import profile_of
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind, RefusedError, ReplyError
@@ -176,7 +180,7 @@ def test_takeover_checks_report_differences_between_replica_and_master(case: Cas
         ("min-replicas-to-write", "2000000001", "1", None, None),
         ("save", "900 1", "", HARMFUL, HARMFUL),
         ("tls-port", "6380", "0", HARMFUL, HARMFUL),
-        ("appendonly", "yes", "no", HARMFUL, HARMFUL),
+        ("appendonly", "yes", "no", CRITICAL, CRITICAL),
         ("appendonly", "no", "yes", SLIGHT, SLIGHT),
         ("appendfsync", "always", "no", SLIGHT, SLIGHT),
         ("maxmemory", "0", "1000", HARMFUL, HARMFUL),
@@ -294,12 +298,12 @@ def test_unsafe_setting_value_is_sanitized_truncated_and_omitted_from_remedy() -
         ("on #a -@all", "on #a -@all (~a:* resetchannels +get)", SLIGHT),
     ],
 )
-def test_acl_difference_is_critical_if_connected_user_would_lose_access(
+def test_acl_difference_is_critical_if_a_user_would_lose_access(
     master: str | None, replica: str | None, weight: Weight | None
 ) -> None:
     ours, theirs = ({"users": [f"user app {it}"] if it else []} for it in (master, replica))
     assert weights({**ours, "clients": APP}, theirs) == ([weight] if weight else [])
-    assert weights(ours, theirs) == ([min(weight, HARMFUL)] if weight else [])
+    assert weights(ours, theirs) == ([weight] if weight else [])
 
 
 @pytest.mark.parametrize(
@@ -311,8 +315,9 @@ def test_acl_difference_is_critical_if_connected_user_would_lose_access(
         "id=9 name=redis_ha.sentinel:failover flags=N db=0 user=app",
     ],
 )
-def test_own_replica_and_sentinel_connections_do_not_make_missing_user_critical(client: str) -> None:
-    assert weights({"users": ["user app on #a"], "clients": client}, {}) == [HARMFUL]
+def test_own_replica_and_sentinel_connections_are_not_called_connections_of_a_user(client: str) -> None:
+    (difference,) = compared({"users": ["user app on #a"], "clients": client}, {}).differences
+    assert difference.consequence == "that user could not log in"
 
 
 def test_acl_channel_difference_across_versions_matters_only_for_subscribers() -> None:
@@ -356,8 +361,8 @@ def test_module_missing_on_replica_is_critical_if_used_on_master(
         (90, 500, {"evicted_keys": "5"}, "", None),
         (90, 500, {"evicted_keys": "5"}, "replica-ignore-maxmemory", LOSS),
         (99, 0, {}, "", LOSS),
-        (90, 500, {"unexpected_error_replies": "3"}, "", None),
-        (10, 500, {"unexpected_error_replies": "3"}, "", LOSS),
+        (100, 0, {"unexpected_error_replies": "0"}, "", None),
+        (100, 0, {"unexpected_error_replies": "3"}, "", LOSS),
         (110, 500, {}, "replica-read-only", None),
         (200, 500, {}, "replica-read-only", CRITICAL),
         (200, 500, {}, "", None),
@@ -403,7 +408,7 @@ def test_minor_setting_difference_only_breaks_ties_between_replicas() -> None:
 
 
 def test_replica_with_differences_ranks_above_unreachable_replica() -> None:
-    seen = deployment(WITH_USER, {**WITH_USER, "settings": {"appendonly": "no"}})
+    seen = deployment(WITH_USER, {**WITH_USER, "settings": {"appendonly": "no", "save": "60 1"}})
     assert equally_suited(replace(seen, nodes=(*seen.nodes[:2], unreachable(S))), Request(NAME))[0] == R
 
 
@@ -507,15 +512,89 @@ def test_the_default_backlogs_of_redis_and_valkey_are_no_difference() -> None:
     assert weights(small, large) == weights(large, {**small, **valkey}) == [SLIGHT]
 
 
-@pytest.mark.parametrize(
-    ("ahead_ms", "expires", "loses"), [(600_000, 5, True), (600_000, 0, False), (-600_000, 5, False)]
-)
+@pytest.mark.parametrize(("ahead_ms", "expires", "loses"), [(5001, 5, True), (600_000, 0, False), (-600_000, 5, False)])
 def test_replica_with_clock_skew_is_skipped_unless_named_as_target(ahead_ms: int, expires: int, loses: bool) -> None:
     on_time: Node = {"clock_offset_ms": (0, 1), "info": {"db0": f"keys=5,expires={expires},avg_ttl=0"}}
     seen = deployment(on_time, {**on_time, "clock_offset_ms": (ahead_ms, ahead_ms + 1)}, on_time)
     chosen, named = decide(seen, Request(NAME)), decide(seen, Request(NAME, target=R))
     assert (chosen.new_master, chosen.known_loss(S), warnings_of(chosen.as_result())) == (S, "", [])
     assert (named.new_master, bool(named.known_loss(R)), bool(warnings_of(named.as_result()))) == (R, loses, loses)
+
+
+@pytest.mark.parametrize(("ahead_ms", "expires", "weight"), [(5001, 5, HARMFUL), (5002, 5, LOSS), (5002, 0, SLIGHT)])
+def test_clock_more_than_5_s_ahead_needs_accept_loss_if_keys_have_a_ttl(
+    ahead_ms: int, expires: int, weight: Weight
+) -> None:
+    on_time: Node = {"clock_offset_ms": (0, 1), "info": {"db0": f"keys=5,expires={expires},avg_ttl=0"}}
+    found = compared(on_time, {**on_time, "clock_offset_ms": (ahead_ms, ahead_ms + 1)})
+    assert [it.weight for it in found.differences] == [weight]
+    assert [it.name for it in found.obstacles(["takeover_data", "clocks"])] == ["takeover_data"] * (weight == LOSS)
+    assert found.obstacles(accept_loss=True) == []
+
+
+def saving(appendonly: str, save: str) -> Node:
+    return {"settings": {"appendonly": appendonly, "save": save}}
+
+
+@pytest.mark.parametrize(
+    ("master", "replica", "weight"),
+    [
+        (saving("yes", ""), saving("no", ""), CRITICAL),
+        (saving("no", "60 1"), saving("no", ""), CRITICAL),
+        (saving("yes", "60 1"), saving("no", "60 1"), HARMFUL),
+        (saving("yes", "60 1"), saving("yes", ""), SLIGHT),
+        (saving("no", ""), saving("yes", ""), SLIGHT),
+    ],
+)
+def test_less_persistence_is_critical_only_if_the_replica_saves_nothing(
+    master: Node, replica: Node, weight: Weight
+) -> None:
+    assert weights(master, replica) == [weight]
+
+
+@pytest.mark.parametrize(
+    ("client", "weight"),
+    [
+        ("addr=10.0.0.9:5000 laddr=10.0.0.1:6380", CRITICAL),
+        ("addr=10.0.0.9:5000 laddr=10.0.0.1:6379", HARMFUL),
+        ("addr=127.0.0.1:5000 laddr=127.0.0.1:6380", HARMFUL),
+        ("addr=10.0.0.9:5000", HARMFUL),
+    ],
+)
+def test_missing_port_is_critical_if_a_client_of_another_host_uses_it(client: str, weight: Weight) -> None:
+    master = {"settings": {"tls-port": "6380"}, "clients": APP.replace("addr=x", client)}
+    assert weights(master, {"settings": {"tls-port": "0"}}) == [weight]
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "waivers", "loss"),
+    [
+        (WITH_USER, WITH_USER, (), ""),
+        (WITH_USER, WITHOUT_USER, (), ""),
+        (WITHOUT_USER, WITH_USER, ("takeover_users",), ""),
+        (saving("no", ""), saving("yes", ""), ("takeover_settings",), ""),
+        ({"settings": {"hz": "50"}}, {"settings": {"hz": "10"}}, (), ""),
+        ({"info": {"unexpected_error_replies": "2"}}, {}, (), "skipped commands"),
+        ({}, {"info": {"unexpected_error_replies": "2"}}, (), ""),
+        (
+            {"clock_offset_ms": (9000, 9001), "info": {"db0": "keys=1,expires=1"}},
+            {"clock_offset_ms": (0, 1)},
+            (),
+            "clock",
+        ),
+    ],
+)
+def test_failback_waives_what_the_old_master_lacked_already_and_never_accepts_loss(
+    old: Node, new: Node, waivers: tuple[str, ...], loss: str
+) -> None:
+    needs = foresee_failback(deployment(old, new), OM, R)
+    assert (needs.waivers, bool(needs.loss)) == (waivers, bool(loss))
+    assert loss in needs.loss
+
+
+def test_too_small_maxmemory_is_seen_without_config_get() -> None:
+    seen = deployment({"info": {"used_memory": "5000"}}, {"config": {}, "info": {"maxmemory": "1000"}})
+    assert {it.own_reasons[0][0] for it in assess_replicas(seen, 0)} == {"target_too_small"}
 
 
 @pytest.mark.parametrize(
