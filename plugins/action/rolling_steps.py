@@ -9,6 +9,7 @@ import functools
 import json
 import time
 from collections.abc import Mapping, Sequence
+from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
@@ -17,7 +18,9 @@ from ansible import constants
 from ..module_utils._input.times import in_utc
 from ..plugin_utils._action.own_host import OwnHostAction
 from ..plugin_utils._common.results import Result
-from ..plugin_utils._roles.rolling.steps import Steps, StopError
+from ..plugin_utils._records.parser import parse
+from ..plugin_utils._roles.rolling.batch import Batch
+from ..plugin_utils._roles.rolling.steps import Progress, Steps, StopError
 
 TASK_FAILURES = "__rolling_task_failures"
 _FORWARDED_RESULT_KEYS = ("warnings", "deprecations", "diff")
@@ -51,44 +54,46 @@ class ActionModule(OwnHostAction):
         self._task = self._task.copy()
         self._task.run_once = True
         path = Path(constants.DEFAULT_LOCAL_TMP, f"redis_ha_batch_{self.start['began_s']}")
-        batch = json.loads(path.read_text("utf-8")) if path.exists() else {}
-        if self.variables["inventory_hostname"] not in batch.get("seen", {}).get("batch", ()):
-            batch = {"seen": self._new_batch(), "results": {}}
-        if wanted[0] not in batch["results"]:
-            batch["results"][wanted[0]] = self._run_steps(wanted, batch["seen"])
-            path.write_text(json.dumps(batch), "utf-8")
-        return {**self._module_warnings_and_diff, **batch["results"][wanted[0]]}
+        kept = json.loads(path.read_text("utf-8")) if path.exists() else {}
+        progress = parse(Progress, kept.get("progress"))
+        if self.variables["inventory_hostname"] not in progress.batch.hosts:
+            progress, kept = (
+                Progress(parse(Batch, self.value_of("__rolling_batch")), self.value_of("__rolling_state")),
+                {},
+            )
+        results = kept.get("results", {})
+        if wanted[0] not in results:
+            results[wanted[0]] = self._run_steps(wanted, progress)
+            path.write_text(json.dumps({"progress": asdict(progress), "results": results}), "utf-8")
+        return {**self._module_warnings_and_diff, **results[wanted[0]]}
 
-    def _new_batch(self) -> dict[str, Any]:
-        """Return the fields of a ``Batch`` before its first step."""
-        hosts, began_s = list(self.variables["ansible_play_batch"]), self.start["began_s"]
-        return {**self.value_of("__rolling_batch"), "batch": hosts, "run": f"{began_s} {','.join(hosts)}"}
-
-    def _run_steps(self, wanted: Sequence[str], seen: dict[str, Any]) -> dict[str, Any]:
-        """Run the steps, which add their results to ``seen``. Return the result of the task."""
-        hostvars = self.variables["hostvars"]
-        seen["lost"] = [host for host in seen["batch"] if host not in self.variables["ansible_play_batch"]]
-        seen["task_failures"] = {host: hostvars.raw_get(host).get(TASK_FAILURES) for host in seen["batch"]}
-        restarts = {host: hostvars.raw_get(host).get("__rolling_restart", {}) for host in seen["batch"]}
-        seen["must_restart"] = [
-            host for host, it in restarts.items() if it.get("must_restart_in") == self.start["began_s"]
-        ]
-        show, move = self.terminal.show_lines, self.guard["move"]
+    def _run_steps(self, wanted: Sequence[str], progress: Progress) -> dict[str, Any]:
+        """Run the steps, which change ``progress``. Return the result of the task."""
+        hosts = {host: self.variables["hostvars"].raw_get(host) for host in progress.batch.hosts}
+        chosen_in = {host: it.get("__rolling_restart", {}).get("must_restart_in") for host, it in hosts.items()}
         steps = self._steps = Steps(
-            seen, self.options, move, self._run_module, self.store_state, show, lambda: in_utc(time.time())
+            progress,
+            self.options,
+            self.guard["move"],
+            self._run_module,
+            self.store_state,
+            self.terminal.show_lines,
+            now=lambda: in_utc(time.time()),
+            must_restart=[host for host, began_s in chosen_in.items() if began_s == self.start["began_s"]],
         )
+        lost = [host for host in hosts if host not in self.variables["ansible_play_batch"]]
+        steps.note_hosts(lost, {host: it.get(TASK_FAILURES) or {} for host, it in hosts.items()})
         if wanted == ["stop"]:
             return steps.record_stop()
         try:
-            if seen.pop("has_called", False):
+            if progress.calls:
                 steps.receive(self.value_of("__rolling_answers"))
             for step in wanted:
                 steps.run(step)
         except StopError as error:
             steps.run("put_back")
-            return {"failed": True, "msg": str(error), **({"calls": steps.calls} if steps.calls else {})}
-        seen["has_called"] = bool(steps.calls)
-        return {"calls": steps.calls, "has_cleanup": steps.has_cleanup()}
+            return {"failed": True, "msg": str(error), **({"calls": list(progress.calls)} if progress.calls else {})}
+        return {"calls": list(progress.calls), "has_cleanup": steps.has_cleanup()}
 
     def _record_move(self, row: Result) -> None:
         """Store the result of a switchover at once, because its drain may go on for a while, and be interrupted.

@@ -37,8 +37,7 @@ from ..plugin_utils._roles import (
 from ..plugin_utils._roles.failover import flow as failover
 from ..plugin_utils._roles.history import table
 from ..plugin_utils._roles.history_file import read_text
-from ..plugin_utils._roles.rolling import flow as rolling
-from ..plugin_utils._roles.rolling import look, moves, plan
+from ..plugin_utils._roles.rolling import look, moves, plan, state_file, steps
 from ..plugin_utils._terminal.checks import check_lines
 from ..plugin_utils._terminal.moves import drain_lines, failover_lines
 from ..plugin_utils._terminal.status import topology_lines
@@ -63,9 +62,9 @@ DECISIONS: dict[str, Callable[..., dict[str, Any]]] = {
     "recover": recover.flow,
     "replace_host": replace_host.outcome,
     "rolling_connection": partial(plan.connection, look_up=look_up),
-    "rolling_end": rolling.end,
+    "rolling_end": state_file.end,
     "rolling_give_back": moves.give_back,
-    "rolling_hook": rolling.hook_failure,
+    "rolling_hook": steps.hook_failure,
     "rolling_packages": look.installs,
     "rolling_plan": partial(plan.plan, look_up=look_up),
     "status": status.artifact,

@@ -16,7 +16,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.no_log im
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import Move
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles import pending
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import Author, record, table
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.order import RefusalError
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.groups import RefusalError
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import (
     read_record,
     resume_or_begin,

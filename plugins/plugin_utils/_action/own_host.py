@@ -23,9 +23,9 @@ from .._guard.main import Asked, GuardError, admit
 from .._guard.names import NO_CONTACT
 from .._guard.resolver import OptionError
 from .._guard.variables import Variables
-from .._records.parser import parse
+from .._records.parser import parse, parse_lines
 from .._roles import task_files
-from .._roles.rolling.look import DEFAULT_SERVICES, Fault, Look, questions, services_now
+from .._roles.rolling.look import DEFAULT_SERVICES, Facts, Fault, Look, questions, services_now
 from .._roles.rolling.restart import restart_unit
 from .._roles.window import failure_of
 from .window import WindowAction
@@ -52,7 +52,7 @@ class OwnHostAction(WindowAction):
         answer = self._ask_host(settings)
         # The role needs these two to reach the host's redis.conf from the play of another host.
         login = {"address": self._play_context.remote_addr}
-        login |= {} if answer.get("fault") else {"has_tty": "tty yes" in answer["stdout"]}
+        login |= {} if answer.get("fault") else {"has_tty": parse_lines(Facts, answer["stdout"]).tty}
         return {**settings, **answer, **login, "is_local": self._connection.transport == "local"}
 
     def restart(self) -> dict[str, Any]:
@@ -62,17 +62,17 @@ class OwnHostAction(WindowAction):
         if look.msg:
             return {"unreachable" if look.fault == Fault.LOGIN else "failed": True, "msg": look.msg}
         services = services_now(parse(Look, self.variables.get("__rolling_host")), look)
-        if look.maintenance == "upgrade" and look.facts("systemd"):
+        if look.maintenance == "upgrade" and look.facts.systemd:
             self._run_script("redis_ha_restart.sh", ["reload"])
         for name in services:
             self.terminal.show(f"{self.variables['inventory_hostname']}: restarts {name}")
-            if failure := self._restart_unit(name, look) if look.facts("systemd") else self._restart_service(name):
+            if failure := self._restart_unit(name, look) if look.facts.systemd else self._restart_service(name):
                 return {"failed": True, "msg": failure}
         return {"changed": bool(services), "must_restart_in": look.has_default_services and self.start["began_s"]}
 
     def _restart_unit(self, name: str, look: Look) -> str:
         def call(action: str) -> str:
-            answer = self._run_script("redis_ha_restart.sh", [action, name, look.fact_of("main", name)])
+            answer = self._run_script("redis_ha_restart.sh", [action, name, look.facts.main.get(name, "")])
             return str(answer.get("stdout", f"failed {' '.join(str(answer.get('msg')).split())}"))
 
         return restart_unit(name, self.options["timeout"], call, self.terminal.show, time.monotonic)

@@ -55,6 +55,20 @@ def parse(kind: type[_DataclassT], result: object, sanitize: _TextSanitizer = st
     return kind(**values, **known)
 
 
+def parse_lines(kind: type[_DataclassT], output: str) -> _DataclassT:
+    """Build a dataclass from the output of a script. Each field takes the lines ``WORD VALUE`` with its name as the word.
+
+    A ``bool`` says whether there is such a line, a tuple has all values, and a mapping splits each at its first space.
+    """
+    lines = [line.partition(" ") for line in output.splitlines()]
+    found: dict[str, object] = {}
+    for name, annotation in kind.__annotations__.items():
+        values = [value for word, _space, value in lines if word == name]
+        shapes = {"bool": bool(values), "tuple": values, "Mapping": dict(it.partition(" ")[::2] for it in values)}
+        found[name] = shapes.get(annotation.partition("[")[0], next(iter(values), None))
+    return parse(kind, found)
+
+
 def read_number(value: object) -> float | None:
     """Return the value as a number; ``None`` if it is not a finite one."""
     if isinstance(value, bool) or not isinstance(value, (int, float)):

@@ -11,7 +11,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 
-from .rolling.look import facts
+from .._records.parser import parse_lines
+from .rolling.look import Facts
 
 
 def unit_of(command: str) -> str:
@@ -22,38 +23,35 @@ def unit_of(command: str) -> str:
 
 def wrong_units(commands: Mapping[str, str], pid: int, host: str, stdout: str) -> str:
     """Return which of the commands, given by their variables, miss the master, and what to set; empty if none does."""
-    judged = {name: it for name, it in commands.items() if not _may_start_a_helper(it, commands.values(), stdout)}
-    causes = {name: why for name, command in judged.items() if (why := _why_it_misses(command, pid, stdout))}
+    facts = parse_lines(Facts, stdout)
+    judged = {name: it for name, it in commands.items() if not _may_start_a_helper(it, commands.values(), facts)}
+    causes = {name: why for name, command in judged.items() if (why := _why_it_misses(command, pid, facts))}
     if not causes:
         return ""
     finding = f"On {host}, {' and '.join(dict.fromkeys(causes.values()))}."
-    own = _fact(stdout, f"own {pid}")
+    own = facts.own.get(str(pid), "")
     if not own:
         return f"{finding} Set {' and '.join(causes)} to act on the master alone, which reports the PID {pid or '?'}."
     values = (f"-e \"{name}='{commands[name].rpartition(' ')[0]} {own}'\"" for name in causes)
     return f"{finding} The master runs in the unit {own}, so set: {' '.join(values)}"
 
 
-def _may_start_a_helper(command: str, commands: Iterable[str], stdout: str) -> bool:
+def _may_start_a_helper(command: str, commands: Iterable[str], facts: Facts) -> bool:
     """Return whether the command starts a stopped unit that no other command names. That unit may wake the master."""
     unit = unit_of(command)
     is_alone = [*map(unit_of, commands)].count(unit) == 1
-    return command.startswith("systemctl start") and is_alone and unit in facts(stdout, "stopped")
+    return command.startswith("systemctl start") and is_alone and unit in facts.stopped
 
 
-def _why_it_misses(command: str, pid: int, stdout: str) -> str:
-    unit, within = unit_of(command), _fact(stdout, f"within {pid}")
-    if not unit or (within and within == _fact(stdout, f"unit {unit}")):
+def _why_it_misses(command: str, pid: int, facts: Facts) -> str:
+    unit, within = unit_of(command), facts.within.get(str(pid), "")
+    if not unit or (within and within == facts.unit.get(unit, "")):
         return ""
-    if not facts(stdout, "systemd"):
+    if not facts.systemd:
         return "systemctl does not work"
-    if unit not in facts(stdout, "service") or unit in facts(stdout, "stopped"):
+    if unit not in facts.service or unit in facts.stopped:
         return f"the unit {unit} is not running"
-    if pid and _fact(stdout, f"main {unit}") not in ("", str(pid)):
+    if pid and facts.main.get(unit, "") not in ("", str(pid)):
         return f"the unit {unit} runs another server than the master"
     # A stop or start may spread to other units, as that of a target does. A signal never does.
     return f"the unit {unit} does not run the master" if within and command.startswith("systemctl kill") else ""
-
-
-def _fact(stdout: str, subject: str) -> str:
-    return next(iter(facts(stdout, subject)), "")

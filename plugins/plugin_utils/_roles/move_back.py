@@ -17,7 +17,7 @@ from .._common.spelling import misspelt_host
 from .._records.health import MasterView
 from .._records.move import with_failback_waivers
 from .._records.parser import parse
-from .rolling.order import RefusalError
+from .rolling.groups import RefusalError
 from .rolling.state_file import StateFileError, explain, read_record
 
 

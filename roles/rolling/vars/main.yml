@@ -58,18 +58,18 @@ __rolling_answers: "{{ __rolling_edits.results | default([{'msg': __rolling_edit
 
 # What is known about a batch of hosts before its first step.
 __rolling_batch:
-  hosts: "{{ hostvars | redis_ha.sentinel.host_addresses | combine(__rolling_plan.resolved) }}"
+  hosts: "{{ ansible_play_batch }}"
+  addresses: "{{ hostvars | redis_ha.sentinel.host_addresses | combine(__rolling_plan.resolved) }}"
   shared: "{{ hostvars | redis_ha.sentinel.host_addresses(shared=true) }}"
   min_replicas: "{{ __rolling_options.min_replicas }}"
   min_sentinels: "{{ __rolling_options.min_sentinels }}"
   waivers: "{{ __rolling_options.waivers }}"
-  state: "{{ __rolling_state }}"
   state_path: "{{ __rolling_path }}"
+  run_began_s: "{{ __rolling_start.began_s }}"
   began_at: "{{ __rolling_now }}"
   not_after: "{{ __rolling_of_the_run.not_after }}"
   edits: "{{ __rolling_plan.edits }}"
   disabled: "{{ __rolling_plan.disabled }}"
-  blocked_before: "{{ __rolling_plan.blocked_before }}"
 # Before ansible-core 2.19, an import in that file evaluates this again without the host's variables, hence the default.
 __rolling_maintenance_file: >-
   {{ __rolling_hooks.files.maintenance_tasks if __rolling_options.maintenance_tasks | default('') in ['restart', 'reboot', 'upgrade']

@@ -17,8 +17,8 @@ from ....module_utils._model.abridged import abridged
 from ....module_utils._model.aof import ROUNDING_S
 from ....module_utils._model.condition import Condition
 from ..._common.host_match import host_part
-from ..._common.results import Result
 from ..._records.health import Topology
+from .batch import Takedown
 
 _WORKING = (Condition.MASTER, Condition.IN_SYNC, Condition.BEHIND)
 
@@ -72,21 +72,21 @@ class Files:
         return Files(frozenset(complete), rewrites)
 
 
-def unfinished_files(topology: Topology, step: Result, complete: Collection[str]) -> list[str]:
+def unfinished_files(topology: Topology, plan: Takedown, complete: Collection[str]) -> list[str]:
     """Return the nodes that are rewriting their append-only file, and are about to be stopped or promoted.
 
-    ``step`` is the plan for the hosts that go down. A switchover without a target prefers a replica whose file is
-    complete, so one such replica is enough. The rewrites of the nodes in ``complete`` do not count.
+    A switchover without a target prefers a replica whose file is complete, so one such replica is enough. The
+    rewrites of the nodes in ``complete`` do not count.
     """
     found = []
     for name, view in topology.masters.items():
         nodes = [row for row in view.nodes if not row.foreign]
         writing = [row for row in nodes if row.aof_rewriting and row.address not in complete]
-        stopping = [row for row in nodes if host_part(row.address) in step["avoid"]]
+        stopping = [row for row in nodes if host_part(row.address) in plan.avoid]
         found += [row.address for row in stopping if row in writing]
         if any(row.address == view.master for row in stopping):
             others = [row for row in nodes if row not in stopping and row.in_sync and row.replication.priority != 0]
-            heirs = [row for row in others if row.address == step["targets"].get(name)] or others
+            heirs = [row for row in others if row.address == plan.targets.get(name)] or others
             found += [row.address for row in heirs if all(it in writing for it in heirs)]
     return found
 

@@ -11,16 +11,24 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import functools
 import shlex
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Callable
 
 from ....module_utils._model.abridged import abridged
 from ..._common.results import NOT_KNOWN_WHY
-from ..._records.parser import Message
-from .look import facts
-from .order import MasterGroup, Node
+from ..._records.parser import Message, parse_lines
+from .groups import MasterGroup, Node
+
+
+@dataclass(frozen=True)
+class Edits:
+    """The hosts whose edits of redis.conf can be kept, and by host the read-only files that are ``lent`` a role."""
+
+    hosts: tuple[str, ...]
+    lent: Mapping[str, tuple[str, ...]]
 
 
 @dataclass(frozen=True)
@@ -29,6 +37,18 @@ class Call:
 
     host: str
     arguments: str
+
+
+@dataclass(frozen=True)
+class Files:
+    """The paths that the script has printed. In ``kept`` each follows its checksum, and in ``overridden`` a setting."""
+
+    kept: tuple[str, ...]
+    overridden: tuple[str, ...]
+    copied: tuple[str, ...]
+    read_only: tuple[str, ...]
+    lendable: tuple[str, ...]
+    unreachable: tuple[str, ...]
 
 
 @dataclass(frozen=True)
@@ -49,16 +69,14 @@ class Answer:
         """Return the host's name for a message, or ``all hosts`` if the whole loop failed."""
         return self.item.host or "all hosts"
 
-    def files(self, word: str) -> list[str]:
-        """Return the paths that the script printed as ``WORD PATH``, for a ``word`` such as ``copied``."""
-        return facts(self.stdout, word)
+    @functools.cached_property
+    def files(self) -> Files:
+        return parse_lines(Files, self.stdout)
 
-    def pairs(self, word: str) -> list[tuple[str, str]]:
-        """Return (value, path) from each output line ``WORD VALUE PATH`` of the script that begins with ``word``.
-
-        For example, the lines that begin with ``kept`` have a config file's checksum and path.
-        """
-        return [rest.partition(" ")[::2] for rest in self.files(word)]
+    @property
+    def checksums(self) -> dict[str, str]:
+        """The files whose edits can be kept, each with the checksum of its settings."""
+        return {file: checksum for checksum, _space, file in (it.partition(" ") for it in self.files.kept)}
 
     @property
     def failure(self) -> str:
@@ -94,32 +112,31 @@ def failures(answers: Iterable[Answer]) -> str:
 
 def checksums(answers: Iterable[Answer]) -> dict[str, str]:
     """Map ``HOST:FILE`` to the checksum of the settings in that config file and in the files that it includes."""
-    return {f"{answer.item.host}:{file}": checksum for answer in answers for checksum, file in answer.pairs("kept")}
+    return {f"{answer.item.host}:{file}": checksum for answer in answers for file, checksum in answer.checksums.items()}
 
 
 def survey(answers: Sequence[Answer], hosts: Sequence[str]) -> tuple[dict[str, Any], list[str]]:
     """Work out on which ``hosts`` edits of redis.conf can be protected from CONFIG REWRITE.
 
-    ``answers`` are the results of inspecting the files with the script. Return a dictionary with those ``hosts``,
-    ``are_copied`` (whether a killed run has left backups) and, by host, the read-only files that are ``lent`` a role
-    for the restart. Also return the lines to print in the plan.
+    ``answers`` are the results of inspecting the files with the script. Return the fields of ``Edits`` with
+    ``are_copied`` (whether a killed run has left backups), and the lines to print in the plan.
     """
-    out_of_reach = {answer.item.host for answer in answers if answer.failure or not answer.pairs("kept")}
+    out_of_reach = {answer.item.host for answer in answers if answer.failure or not answer.files.kept}
     return {
         "hosts": [host for host in hosts if out_of_reach.isdisjoint((host, ""))],
-        "are_copied": any(answer.files("copied") for answer in answers),
-        "lent": {answer.item.host: files for answer in answers if (files := answer.files("lendable"))},
+        "are_copied": any(answer.files.copied for answer in answers),
+        "lent": {answer.item.host: list(answer.files.lendable) for answer in answers if answer.files.lendable},
     }, [f"{answer.where}: {line}" for answer in answers for line in _findings(answer)]
 
 
 def _without_role(answer: Answer) -> list[str]:
     """Return the files into which neither the node nor the run writes the node's role."""
-    return [file for file in answer.files("read_only") if file not in answer.files("lendable")]
+    return [file for file in answer.files.read_only if file not in answer.files.lendable]
 
 
 def _findings(answer: Answer) -> Iterator[str]:
-    read_only = answer.files("read_only")
-    kept = [file for _checksum, file in answer.pairs("kept")]
+    read_only = answer.files.read_only
+    kept = answer.checksums
     if writable := [file for file in kept if file not in read_only]:
         yield f"keeps any pending edits of {', '.join(writable)}"
     unsaved = _without_role(answer)
@@ -127,14 +144,15 @@ def _findings(answer: Answer) -> Iterator[str]:
         yield f"the server may not replace {', '.join(lent)}, so the run writes its role there until the host is done"
     if unsaved:
         yield f"the server may not replace {', '.join(unsaved)}, so it restarts with the role that is written there"
+    overridden = [it.partition(" ") for it in answer.files.overridden]
     for file in kept:
-        if names := [name for name, where in answer.pairs("overridden") if where == file]:
+        if names := [name for name, _space, where in overridden if where == file]:
             yield (
                 f"the included files have no effect on {', '.join(names)}, "
                 f"which an earlier CONFIG REWRITE has saved at the end of {file}. "
                 "Delete the lines for these settings from the end of that file."
             )
-    files = [file for file in answer.files("unreachable") if file not in read_only]
+    files = [file for file in answer.files.unreachable if file not in read_only]
     if answer.failure or files:
         why = answer.failure or f"{', '.join(files)} may be in a container, missing, another user's, or not writable"
         yield f"cannot keep pending edits of its configuration, so a switchover may erase them: {why}"
@@ -144,7 +162,7 @@ def unsaved_role_warnings(
     groups: Sequence[MasterGroup], answers: Sequence[Answer], hosts: Sequence[str], rewrite_config: bool
 ) -> list[str]:
     """Warn if a node on one of ``hosts`` has no configuration file, or one that nobody writes its role into."""
-    lent = {(answer.item.host, file) for answer in answers for file in answer.files("lendable")}
+    lent = {(answer.item.host, file) for answer in answers for file in answer.files.lendable}
     # A node that does not answer reports neither a file nor a process.
     nodes = [node for group in groups for node in group.nodes if node.process.pid]
     found = {answer.item.host for answer in answers if _without_role(answer)}

@@ -8,14 +8,15 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import functools
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
 from ....module_utils._model.text_enum import TextEnum
 from ..._common.text import listed
-from ..._records.parser import Message, Names
+from ..._records.parser import Message, Names, parse_lines
 
 NODE_SERVICE, SENTINEL_SERVICE = DEFAULT_SERVICES = ("redis-server", "redis-sentinel")
 USUAL_SERVICES = ("redis-server", "redis", "valkey-server", "valkey", "redis-sentinel", "valkey-sentinel")
@@ -23,9 +24,34 @@ _SERVER_PACKAGE = re.compile(r"(^|/)(redis|valkey)\d*(-stack)?(-server|-sentinel
 """A package of the servers, which may be given with a version, as a pattern or as a file."""
 
 
-def facts(output: str, word: str) -> list[str]:
-    """Return the rest of each line of a script's output that begins with ``word``."""
-    return [line[len(word) + 1 :] for line in output.splitlines() if line.startswith(f"{word} ")]
+@dataclass(frozen=True)
+class Facts:
+    """What redis_ha_look.sh has printed. It is all empty if the script could not run.
+
+    Attributes:
+        user: The user who ran it, unless that is root.
+        service: The services that exist. ``unit`` has the real name of each, and ``main`` the PID of its main process.
+        server: The services whose main process is a server. ``replaced`` has those whose program has been deleted.
+        within: The PID of a server -> the unit in which it runs. ``own`` has the units that run nothing else.
+        no_package: The packages that are not installed. ``unlisted`` has those that apt does not know either.
+    """
+
+    address: tuple[str, ...]
+    user: str
+    tty: bool
+    systemd: bool
+    service: tuple[str, ...]
+    unit: Mapping[str, str]
+    main: Mapping[str, str]
+    stopped: tuple[str, ...]
+    disabled: tuple[str, ...]
+    server: tuple[str, ...]
+    replaced: tuple[str, ...]
+    within: Mapping[str, str]
+    own: Mapping[str, str]
+    held: tuple[str, ...]
+    no_package: tuple[str, ...]
+    unlisted: tuple[str, ...]
 
 
 class Fault(TextEnum):
@@ -85,27 +111,26 @@ class Look:
         """Return whether the maintenance is known to log in to the host."""
         return self.maintenance in ("reboot", "upgrade") or bool(self.restarts)
 
-    def facts(self, word: str) -> list[str]:
-        """Return the values that the script has printed as ``WORD VALUE``."""
-        return facts(self.stdout, word)
+    @functools.cached_property
+    def facts(self) -> Facts:
+        return parse_lines(Facts, self.stdout)
 
-    def fact_of(self, word: str, subject: object) -> str:
-        """Return the value that the script has printed as ``WORD SUBJECT VALUE``; empty if there is none."""
-        return next(iter(self.facts(f"{word} {subject}")), "")
+    def unit_around(self, server: Server) -> str:
+        """Return the unit in which this server runs; empty if none is known."""
+        return self.facts.within.get(str(server.pid), "")
 
     @property
     def running(self) -> list[str]:
         """Return the services that are there, and not known to be stopped."""
-        return [name for name in dict.fromkeys(self.facts("service")) if name not in self.facts("stopped")]
+        return [name for name in dict.fromkeys(self.facts.service) if name not in self.facts.stopped]
 
     def own_unit(self, server: Server) -> str:
         """Return the unit that runs this server and nothing else; empty if there is none."""
-        is_found = self.fact_of("within", server.pid)
-        return self.fact_of("own", server.pid) if is_found else server.unit
+        return self.facts.own.get(str(server.pid), "") if self.unit_around(server) else server.unit
 
     def unit_of(self, service: str) -> str:
         """Return the real name of a service, which may be given by an alias."""
-        return self.fact_of("unit", service) or service
+        return self.facts.unit.get(service) or service
 
 
 def questions(look: Look) -> list[str]:
@@ -135,7 +160,7 @@ def services_to_restart(look: Look) -> list[str]:
     """Return the services that the maintenance restarts on the host, in order."""
     if not (look.restarts and look.has_default_services):
         return list(look.restarts)
-    if not look.facts("systemd"):
+    if not look.facts.systemd:
         needed = {*(server.default_service for server in look.servers), *look.packages}
         return [name for name in look.restarts if name in needed or name not in missing_services(look, look.restarts)]
     found = []
@@ -153,7 +178,7 @@ def services_now(planned: Look, look: Look) -> list[str]:
     shown = services_to_restart(planned) if planned.stdout and look.has_default_services else []
     services = list(dict.fromkeys([*shown, *services_to_restart(look)]))
     # The packages would have restarted these, if the upgrade had let them.
-    replaced = set(look.facts("replaced")).intersection(USUAL_SERVICES) - set(planned.facts("replaced"))
+    replaced = set(look.facts.replaced).intersection(USUAL_SERVICES) - set(planned.facts.replaced)
     more = set(map(look.unit_of, replaced)) - set(map(look.unit_of, services))
     return [*services, *sorted(more if look.maintenance == "upgrade" else ())]
 
@@ -163,8 +188,8 @@ def missing_services(look: Look, services: Iterable[str]) -> list[str]:
 
     Without systemd, that is known only if an init script shows that the host runs its servers that way.
     """
-    is_known = look.facts("systemd") or look.facts("service")
-    present = set(map(look.unit_of, look.facts("service")))
+    is_known = look.facts.systemd or look.facts.service
+    present = set(map(look.unit_of, look.facts.service))
     return [name for name in services if is_known and look.unit_of(name) not in present]
 
 
@@ -180,19 +205,19 @@ def servers_left_running(look: Look) -> list[Server]:
     """
     services = services_to_restart(look)
     units = set(map(look.unit_of, services))
-    others = [it for it in look.servers if it.pid and not {look.fact_of("within", it.pid), look.own_unit(it)} & units]
+    others = [it for it in look.servers if it.pid and not {look.unit_around(it), look.own_unit(it)} & units]
     # Not every host's cgroups name the units.
-    others = [it for it in others if str(it.pid) not in (look.fact_of("main", name) for name in services)]
+    others = [it for it in others if str(it.pid) not in (look.facts.main.get(name) for name in services)]
     if not look.has_default_services:
-        return [server for server in others if services and look.fact_of("within", server.pid)]
+        return [server for server in others if services and look.unit_around(server)]
     # A service whose main process is no server may start any of them, for example in a container.
-    may_start_others = units - set(map(look.unit_of, look.facts("server")))
-    return others if look.facts("systemd") and not may_start_others & set(map(look.unit_of, look.running)) else []
+    may_start_others = units - set(map(look.unit_of, look.facts.server))
+    return others if look.facts.systemd and not may_start_others & set(map(look.unit_of, look.running)) else []
 
 
 def disabled_units(look: Look) -> list[str]:
     """Return the units that run servers now, or did in an earlier run, and that do not start at boot."""
-    units = [look.fact_of("within", server.pid) or server.unit for server in look.servers]
+    units = [look.unit_around(server) or server.unit for server in look.servers]
     usual = (look.unit_of(name) for name in USUAL_SERVICES if name in look.running)
-    disabled = set(map(look.unit_of, look.facts("disabled"))) if look.maintenance == "reboot" else ()
+    disabled = set(map(look.unit_of, look.facts.disabled)) if look.maintenance == "reboot" else ()
     return [unit for unit in dict.fromkeys([*units, *usual]) if unit in disabled]

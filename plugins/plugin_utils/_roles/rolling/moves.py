@@ -22,7 +22,7 @@ from ..._records.move import Move, completed, intent, read_moves
 from ..._records.parser import parse
 from ..window import concerned
 from .edits import Answer, calls, failures
-from .order import read_groups
+from .groups import read_groups
 from .state_file import Record, read_record
 
 

@@ -24,22 +24,17 @@ from ..checks import CURED_BY_A_MOVE
 from ..task_files import READY_MADE
 from .blocked_replicas import Repair, plan_repairs, read_blockers, reopen_hosts
 from .edits import Answer, calls, checksums, left_out, survey, unsaved_role_warnings
-from .look import Look, Server, disabled_units, services_to_restart, skipped_services
-from .order import (
-    MasterGroup,
-    RefusalError,
-    Sentinel,
-    cordoned_hosts,
+from .groups import MasterGroup, RefusalError, Sentinel, cordoned_hosts, read_groups, with_stopped_sentinels
+from .inventory import (
     hosts_found_by_dns,
     limit_warnings,
     named_hosts,
-    read_groups,
     refuse_duplicate_addresses,
-    shared_machine_obstacles,
     wanted_hosts,
     warn_of_unmatched_sentinels,
-    with_stopped_sentinels,
 )
+from .look import Look, Server, disabled_units, services_to_restart, skipped_services
+from .order import batches, shared_machine_obstacles
 from .readiness import failed_save_warnings, judge_hosts
 from .refused_writes import refused_writes
 from .servers import servers_on
@@ -55,7 +50,7 @@ from .state_file import (
     with_checksums,
     without_refusals,
 )
-from .takedown import batches, one_machine_obstacle, takedown_obstacles
+from .takedown import one_machine_obstacle, takedown_obstacles
 
 _NO_MAINTENANCE = "Set rolling_maintenance_tasks to restart, reboot, upgrade, or the path of your own task file."
 STALE_STATE_AGE_S = 7 * 86_400
@@ -181,7 +176,6 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         "skipped_services": {host: skipped_services(look) for host, look in inputs.looks.items() if host in left},
         "edits": edits,
         "interrupted": order[0] if order and (record.pending or edits["are_copied"]) else [],
-        "blocked_before": list(record.blocked_before),
         "batches": order,
         "order": in_turn,
         "serial": [len(batch) for batch in order] or [1],

@@ -15,8 +15,8 @@ from ....module_utils._model.abridged import abridged
 from ..._common.host_match import host_part
 from ..._common.text import clean
 from ..._records.health import MasterView
+from .groups import MasterGroup, Node, Sentinel
 from .look import Fault, Look, Server, disabled_units, missing_services, servers_left_running, services_to_restart
-from .order import MasterGroup, Node, Sentinel
 
 
 class Finding(NamedTuple):
@@ -80,7 +80,7 @@ def _other_machine(look: Look, groups: Sequence[MasterGroup], host: str) -> list
     """
 
     def is_there(server: Node | Sentinel) -> bool:
-        return host_part(server.address) in look.facts("address")
+        return host_part(server.address) in look.facts.address
 
     nodes = [node for group in groups for node in group.nodes if node.host and is_there(node)]
     hosts = {it.host for it in nodes} | {it.host for group in groups for it in group.sentinels if is_there(it)}
@@ -97,9 +97,9 @@ def _other_machine(look: Look, groups: Sequence[MasterGroup], host: str) -> list
 
 
 def _lacks(look: Look) -> Iterator[Finding]:
-    if look.needs_host and look.facts("within") and (user := "".join(look.facts("user"))):
+    if look.needs_host and look.facts.within and look.facts.user:
         yield Finding(
-            f"{look.maintenance} runs as {user}, and normally needs root. Check ansible_become and ansible_become_user."
+            f"{look.maintenance} runs as {look.facts.user}, and normally needs root. Check ansible_become and ansible_become_user."
         )
     if look.maintenance in ("restart", "upgrade"):
         yield from _service_findings(look)
@@ -116,17 +116,17 @@ def _lacks(look: Look) -> Iterator[Finding]:
 def _package_findings(look: Look) -> Iterator[Finding]:
     if not look.packages:
         yield Finding("rolling_packages is empty, so nothing is upgraded. Name the servers' packages there.")
-    if absent := look.facts("no_package"):
+    if absent := look.facts.no_package:
         yield Finding(
             f"upgrade will install what is not installed now: {', '.join(absent)}. "
             "If you do not want that, set rolling_packages for the host."
         )
-    if unlisted := look.facts("unlisted"):
+    if unlisted := look.facts.unlisted:
         yield Finding(
             f"upgrade may fail, because apt's current lists have no package {' or '.join(unlisted)}. "
             "Check rolling_packages."
         )
-    if held := look.facts("held"):
+    if held := look.facts.held:
         yield Finding(
             f"upgrade fails if there is a newer version of a held package: {', '.join(held)}. Run apt-mark unhold first."
         )
@@ -137,23 +137,23 @@ def _service_findings(look: Look) -> Iterator[Finding]:
     remedy = "Set rolling_services to the services of that host"
     remedy += f", which runs {running}." if running else ", or use your own tasks."
     # The warning about a package covers the service of its name.
-    packages = [*look.facts("no_package"), *look.facts("unlisted")]
+    packages = [*look.facts.no_package, *look.facts.unlisted]
     if missing := [name for name in missing_services(look, services) if name not in packages]:
         unless = " unless the upgrade installs it" * (look.maintenance == "upgrade")
         is_sure = not (unless or look.has_before_tasks)
         yield Finding(f"there is no service {' or '.join(missing)} to restart{unless}. {remedy}", is_sure)
-    elif services and not (look.facts("service") or look.facts("systemd")):
+    elif services and not (look.facts.service or look.facts.systemd):
         yield Finding(f"neither systemd nor an init script was found for {' or '.join(services)}. {remedy}")
     elif left := servers_left_running(look):
         yield _left_running_finding(look, left)
     is_resumed = {server.unit for server in look.servers}
-    if stopped := [name for name in services if name in look.facts("stopped") and name not in is_resumed]:
+    if stopped := [name for name in services if name in look.facts.stopped and name not in is_resumed]:
         yield Finding(f"{look.maintenance} will start what is not running now: {', '.join(stopped)}. {remedy}")
 
 
 def _left_running_finding(look: Look, servers: Sequence[Server]) -> Finding:
     # Ports instead of addresses, so that hosts of one kind share a finding.
-    places = ((server.address.rpartition(":")[2], look.fact_of("within", server.pid)) for server in servers)
+    places = ((server.address.rpartition(":")[2], look.unit_around(server)) for server in servers)
     which = " and ".join(f"the server on port {port}{unit and f' (in the unit {unit})'}" for port, unit in places)
     if not look.has_default_services:
         return Finding(f"rolling_services may not restart {which}. If that is not meant, correct the list.")

@@ -12,7 +12,7 @@ from collections.abc import Mapping, Sequence
 
 from ....module_utils._model.abridged import abridged
 from ..._records.health import MasterView
-from .order import MasterGroup
+from .groups import MasterGroup
 
 
 def refused_writes(masters: Mapping[str, MasterView], groups: Sequence[MasterGroup], hosts: Sequence[str]) -> list[str]:

@@ -8,12 +8,27 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from dataclasses import dataclass
 from typing import Callable
 
-from .look import facts
+from ..._records.parser import parse_lines
 
 STUCK_S = 20.0
 """How long a server must be seen neither to stop nor to save. Redis itself waits up to ten seconds for replicas."""
+
+
+@dataclass(frozen=True)
+class Standing:
+    """What redis_ha_restart.sh has printed. ``state`` is empty once the restart has ended."""
+
+    done: bool
+    failed: str
+    state: str
+    status: str
+    folder: str
+    free_kb: int | None
+    saving: bool
+    stuck: bool
 
 
 def restart_unit(
@@ -24,10 +39,10 @@ def restart_unit(
     ``call`` runs redis_ha_restart.sh with ``restart`` or ``wait``, and returns its output some seconds later.
     """
     began_s, stuck_since_s = now_s(), None
-    output = call("restart")
-    while facts(output, "state"):
-        waited_s, standing = now_s() - began_s, _standing(unit, output)
-        stuck_since_s = (stuck_since_s or now_s()) if facts(output, "stuck") else None
+    seen = parse_lines(Standing, call("restart"))
+    while seen.state:
+        waited_s, standing = now_s() - began_s, _describe(unit, seen)
+        stuck_since_s = (stuck_since_s or now_s()) if seen.stuck else None
         if stuck_since_s and now_s() - stuck_since_s >= STUCK_S:
             return (
                 f"{standing} A node refuses to stop if it cannot save its data, or while it writes its first "
@@ -36,17 +51,14 @@ def restart_unit(
         if waited_s >= timeout_s:
             return f"{standing} rolling_timeout has passed, but systemd goes on with the restart. Wait for that, or raise the limit"
         show(f"{waited_s:7.1f} s  waiting: {standing}")
-        output = call("wait")
-    return (
-        "" if "done" in output.splitlines() else f"{unit} could not be restarted: {' '.join(facts(output, 'failed'))}"
-    )
+        seen = parse_lines(Standing, call("wait"))
+    return "" if seen.done else f"{unit} could not be restarted: {seen.failed}"
 
 
-def _standing(unit: str, output: str) -> str:
-    """Say where a restart stands."""
-    parts = [f"{unit} has not {'stopped' if facts(output, 'state') == ['deactivating'] else 'started'} yet"]
-    for folder, free_kb in zip(facts(output, "folder"), facts(output, "free_kb")):
-        parts[0] += f", and is {'' if facts(output, 'saving') else 'not '}saving its data"
-        parts += [f"{folder} has {int(free_kb) // 1024:,} MB free"] if free_kb.isdecimal() else []
-    parts += [f'Its last status was "{status.rstrip(".")}"' for status in facts(output, "status") if status]
+def _describe(unit: str, seen: Standing) -> str:
+    parts = [f"{unit} has not {'stopped' if seen.state == 'deactivating' else 'started'} yet"]
+    if seen.folder:
+        parts[0] += f", and is {'' if seen.saving else 'not '}saving its data"
+        parts += [] if seen.free_kb is None else [f"{seen.folder} has {seen.free_kb // 1024:,} MB free"]
+    parts += [f'Its last status was "{seen.status.rstrip(".")}"'] if seen.status else []
     return f"{'. '.join(parts)}."

@@ -15,7 +15,7 @@ from dataclasses import dataclass, replace
 
 from ....module_utils._model.abridged import abridged
 from ....module_utils._model.wording import counted
-from .order import MasterGroup, Node, Sentinel
+from .groups import MasterGroup, Node, Sentinel
 
 
 @dataclass(frozen=True)

@@ -11,15 +11,16 @@ from __future__ import annotations
 import ipaddress
 import json
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import asdict, dataclass, field, replace
+from dataclasses import asdict, dataclass, field, fields, replace
 from typing import Any
 
 from ....module_utils._model.abridged import abridged
 from ....module_utils._model.formats import STATE_FORMAT, FormatError, require_format
 from ..._common.host_match import LookUp, host_of, host_part, resolved_hosts
+from ..._common.results import Result
 from ..._records.move import Move, read_move
 from ..._records.parser import parse
-from .order import MasterGroup, RefusalError
+from .groups import MasterGroup, RefusalError
 from .servers import Outcome
 
 UNREADABLE = "unreadable"
@@ -32,7 +33,12 @@ _KEYS: Mapping[str, tuple[type, str]] = {
     "began_at": (str, "a time as text"),
     "ended_at": (str, 'a time as text, or ""'),
 }
-_OPTIONAL_LISTS = ("in_hand", "cordoned", "blocked_before", "sentinels", "asked_sentinels")
+_ROW_KEYS = {
+    "moves": {"name", "outcome"},
+    "visits": {"hosts", "outcome"},
+    "pending": {"name", "old_master"},
+    "servers": {"address", "host"},
+}
 _REMEDY = "Finish that maintenance, name another state file, or remove this one."
 
 
@@ -82,7 +88,7 @@ class Record:
     began_at: str = ""
     ended_at: str = ""
     moves: tuple[Move, ...] = ()
-    visits: tuple[Mapping[str, Any], ...] = ()
+    visits: tuple[Result, ...] = ()
     in_hand: tuple[str, ...] = ()
     is_drained: bool = False
     pending: tuple[Move, ...] = ()
@@ -97,27 +103,9 @@ class Record:
     has_unsure_roles: bool = False
 
     def as_result(self) -> dict[str, Any]:
-        optional = {
-            "moves": [move.as_result() for move in self.moves],
-            "pending": [move.as_result() for move in self.pending],
-            **{key: list(getattr(self, key)) for key in ("visits", *_OPTIONAL_LISTS)},
-            "is_drained": self.is_drained,
-            "is_open": self.is_open,
-            "checksums": dict(self.checksums),
-            "servers": [asdict(server) for server in self.servers],
-            "units": dict(self.units),
-            "has_unsure_roles": self.has_unsure_roles,
-        }
-        return {
-            "format": STATE_FORMAT,
-            "maintenance": self.maintenance,
-            "hosts": list(self.hosts),
-            "done": list(self.done),
-            "masters": dict(self.masters),
-            "began_at": self.began_at,
-            "ended_at": self.ended_at,
-            **{key: value for key, value in optional.items() if value},
-        }
+        """Return the content of the state file. It leaves out the optional keys that are empty."""
+        values = {it.name: _as_json(getattr(self, it.name)) for it in fields(self)}
+        return {"format": STATE_FORMAT, **{key: value for key, value in values.items() if value or key in _KEYS}}
 
     @property
     def hosts_are_done(self) -> bool:
@@ -163,44 +151,21 @@ def read_record(state: object) -> Record:
     except FormatError as error:
         raise StateFileError(f"The state file {error}.") from error
     _require_keys(found)
-    return Record(
-        found["maintenance"].strip(),
-        tuple(host.strip() for host in found["hosts"]),
-        tuple(host.strip() for host in found["done"]),
-        {name: address.strip() for name, address in found["masters"].items()},
-        found["began_at"].strip(),
-        found["ended_at"].strip(),
-        tuple(map(read_move, _rows(found, "moves", {"name", "outcome"}))),
-        _rows(found, "visits", {"hosts", "outcome"}),
-        in_hand=_texts(found, "in_hand"),
-        cordoned=_texts(found, "cordoned"),
-        blocked_before=_texts(found, "blocked_before"),
-        is_drained=found.get("is_drained") is True,
-        pending=tuple(map(read_move, _rows(found, "pending", {"name", "old_master"}))),
-        sentinels=_texts(found, "sentinels"),
-        asked_sentinels=_texts(found, "asked_sentinels"),
-        is_open=found.get("is_open") is True,
-        checksums=found["checksums"] if isinstance(found.get("checksums"), dict) else {},
-        servers=tuple(parse(Outcome, row) for row in _rows(found, "servers", {"address", "host"})),
-        units=found["units"] if isinstance(found.get("units"), dict) else {},
-        has_unsure_roles=found.get("has_unsure_roles") is True,
+    return parse(
+        Record,
+        found,
+        maintenance=found["maintenance"].strip(),
+        masters={name: address.strip() for name, address in found["masters"].items()},
+        **{key: found[key].strip() for key in ("began_at", "ended_at")},
+        **{key: tuple(host.strip() for host in found[key]) for key in ("hosts", "done")},
+        **{key: tuple(map(read_move, found.get(key, ()))) for key in ("moves", "pending")},
     )
 
 
-def _texts(found: Mapping[str, Any], key: str) -> tuple[str, ...]:
-    """Read an optional list of strings from the state file. Raise ``RefusalError`` if it has another type."""
-    texts = found.get(key, [])
-    if not isinstance(texts, list) or not all(isinstance(text, str) for text in texts):
-        raise _invalid_state_error(f"{key} is not a list of strings")
-    return tuple(texts)
-
-
-def _rows(found: Mapping[str, Any], key: str, needed: set[str]) -> tuple[Mapping[str, Any], ...]:
-    """Read an optional list of objects with the ``needed`` keys from the state file, or raise ``RefusalError``."""
-    rows = found.get(key, [])
-    if not isinstance(rows, list) or not all(isinstance(row, dict) and needed <= row.keys() for row in rows):
-        raise _invalid_state_error(f"{key} is not a list of objects with {' and '.join(sorted(needed))}")
-    return tuple(rows)
+def _as_json(value: Any) -> Any:
+    if isinstance(value, tuple):
+        return list(map(_as_json, value))
+    return value.as_result() if isinstance(value, Move) else asdict(value) if isinstance(value, Outcome) else value
 
 
 def _invalid_state_error(cause: str) -> StateFileError:
@@ -223,7 +188,7 @@ def _parsed(text: str) -> dict[str, Any]:
 
 
 def _require_keys(found: Mapping[str, Any]) -> None:
-    """Raise ``RefusalError`` if a required key of the state file is missing or has the wrong type.
+    """Raise ``RefusalError`` if a required key of the state file is missing, or it or a list has the wrong type.
 
     For example, ``"done": "redis-a"`` would be read letter by letter, and redis-a would be maintained again.
     """
@@ -234,6 +199,11 @@ def _require_keys(found: Mapping[str, Any]) -> None:
         parts = value.values() if isinstance(value, dict) else value
         if not isinstance(value, kind) or not all(isinstance(part, str) for part in parts):
             raise _invalid_state_error(f"{key} is not {form}")
+    for key in (it.name for it in fields(Record) if it.default == ()):
+        rows, needed = found.get(key, []), _ROW_KEYS.get(key, set())
+        kind, form = (dict, f"objects with {' and '.join(sorted(needed))}") if needed else (str, "strings")
+        if not isinstance(rows, list) or not all(isinstance(row, kind) and needed.issubset(row) for row in rows):
+            raise _invalid_state_error(f"{key} is not a list of {form}")
 
 
 def resume_or_begin(
@@ -326,6 +296,23 @@ def with_checksums(record: Record, checksums: Mapping[str, str]) -> Record:
 def finish(record: Record, done: Iterable[str]) -> Record:
     """Return the state with these hosts marked as done, and no host in progress."""
     return replace(record, done=tuple(dict.fromkeys([*record.done, *done])), in_hand=(), is_drained=False)
+
+
+def end(state: object, now: str, has_failed: bool = False) -> dict[str, Any]:
+    """Return the content of the state file at the end of the run.
+
+    The maintenance is marked as finished only if all hosts are done.
+
+    Args:
+        state: The state file, as ``read_record`` takes it.
+        now: The time, in UTC.
+        has_failed: Whether the masters could not be moved back. Then the next run with ``rolling_give_back`` does that,
+            and maintains no host.
+    """
+    record = read_record(state)
+    if record.hosts_are_done:
+        record = replace(record, ended_at="" if has_failed else now, is_open=False)
+    return record.as_result()
 
 
 def stored_sentinels(

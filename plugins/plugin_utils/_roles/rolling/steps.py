@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Runs the modules before and after the maintenance of a batch of hosts, and writes the state file between them.
+"""The steps before and after the maintenance of a batch: the hosts that are taken down together.
 
-roles/rolling/tasks/host.yml gives their order.
+roles/rolling/tasks/host.yml gives their order. The step NAME is the method ``step_NAME`` of ``Steps``.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -11,22 +11,48 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable, Mapping
-from dataclasses import asdict, dataclass, field, replace
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from typing import Any, Callable
 
+from ....module_utils._model.wording import with_verb
 from ..._common.results import Result
 from ..._records.health import Health, Topology
 from ..._records.move import Move, read_move
 from ..._records.parser import parse
+from ..._records.switchover import Drain
+from ..._records.task import TaskResult
+from ..window import failure_of, hook_cause
+from . import servers
 from .aof import Files, timeout_message, unfinished_files, waiting_line
+from .batch import USERS, Batch, Takedown, plan_takedown
+from .blocked_replicas import FIT_REPLICAS, judge_batch, read_blockers
 from .edits import Answer, calls, failures
-from .flow import USERS, Batch, boot_advice, flow, judge_takeover, with_shown_moves
-from .order import MasterGroup, Node, cordoned_hosts, read_groups
-from .state_file import read_record
+from .groups import MasterGroup, Node, RefusalError
+from .moves import finishing_drains, with_results
+from .plan import failed_checks, too_late
+from .state_file import Record, explain, finish, read_record
 
 REPORT_INTERVAL_S = 10.0
 """How often a wait repeats its progress line."""
+ALWAYS = ("copy_to_finish", "finish", "put_back", "prove")
+"""The steps that also run after a failure. For example, a switchover that is left half done keeps blocking writes."""
+STAGES = {
+    "late": "at the end of the maintenance window",
+    "look": "in the checks before its maintenance",
+    "lost": "because a host became unreachable or left the play",
+    "before": "in rolling_before_tasks",
+    "edits": "while preserving pending edits of configuration files",
+    "cordon": "while trying to cordon it",
+    "drain": "while trying to drain it",
+    "maintenance": "during the maintenance itself",
+    "wait": "while waiting for its servers",
+    "postcheck": "in the post-check",
+    "after": "in rolling_after_tasks",
+    "takeover": "after its maintenance",
+    "uncordon": "while trying to lift its cordon",
+}
+"""Stage at which the maintenance of a host can stop -> how the message names it."""
 
 
 class StopError(Exception):
@@ -34,152 +60,306 @@ class StopError(Exception):
 
 
 @dataclass
-class Steps:
-    """Runs the steps of a rolling maintenance for one batch: a set of hosts that are taken down together.
+class Progress:
+    """All that passes from one task of a batch to the next. Each task is a new process, so it passes as JSON.
 
     Attributes:
-        seen: The fields of ``Batch``. Each step adds its results.
+        state: The content of the state file, with what the steps have added since it was written.
+        plan: What the step ``check`` has decided.
+        stage: Where the first failure happened, as a key of ``STAGES``. ``failure`` is its message.
+        calls: The calls of the script that copies or restores redis.conf, which the role makes before the next step.
+        copied: The nodes whose redis.conf is still to be restored.
+        second_masters: The nodes that came back as a second master.
+    """
+
+    batch: Batch
+    state: object
+    plan: Takedown = field(default_factory=Takedown)
+    stage: str = ""
+    failure: str = ""
+    calls: tuple[Result, ...] = ()
+    copied: tuple[Node, ...] = ()
+    second_masters: tuple[str, ...] = ()
+
+
+@dataclass
+class Steps:
+    """Runs the steps for one batch.
+
+    A step that may rewrite redis.conf must come between a ``copy_to_...`` step, which backs the file up, and a
+    ``put_back`` step, which restores the user's edits.
+
+    Attributes:
         options: The options of the role.
         move_options: The options passed to every switchover.
         run_module: Runs a module of this collection with these arguments, and returns its result even if it fails.
         store: Writes the state file. Returns why that has failed, or an empty text.
         show: Prints lines.
         now: The time in UTC.
-        calls: The runs of the script that backs up or restores redis.conf, which are due before the next step.
+        must_restart: The hosts on which the role itself has chosen the services to restart.
         shown_moves: The switchovers whose results a drain has printed so far.
     """
 
-    seen: dict[str, Any]
+    progress: Progress
     options: Result
     move_options: Result
     run_module: Callable[[str, Mapping[str, Any]], Result]
     store: Callable[[Result], str]
     show: Callable[[list[str]], None]
     now: Callable[[], str]
-    calls: list[dict[str, str]] = field(default_factory=list)
+    must_restart: Collection[str] = ()
     shown_moves: list[Move] = field(default_factory=list)
 
+    @property
+    def batch(self) -> Batch:
+        return self.progress.batch
+
+    @property
+    def plan(self) -> Takedown:
+        return self.progress.plan
+
+    @property
+    def record(self) -> Record:
+        return read_record(self.progress.state)
+
+    @record.setter
+    def record(self, record: Record) -> None:
+        self.progress.state = record.as_result()
+
     def run(self, step: str) -> None:
-        """Run one step, such as ``check``, ``drain`` or ``verify``, for the hosts under maintenance.
+        """Run one step. Raise ``StopError`` if it fails, or if anything before it has failed."""
+        if step not in ALWAYS:
+            self._stop_if(self.progress.stage, self.progress.failure)
+        try:
+            getattr(self, f"step_{step}")()
+        except RefusalError as refusal:
+            self._stop_if("look", explain(refusal, self.batch.state_path))
 
-        A step that may rewrite redis.conf must come between a ``copy_to_...`` step, which backs the file up, and a
-        ``put_back`` step, which restores the user's edits.
+    def step_copy_to_finish(self) -> None:
+        """Back up the files of all nodes, because an interrupted switchover may concern any of them."""
+        self._copy(lambda group: group.nodes)
 
-        Raises:
-            StopError: This step has failed, or anything before it.
+    def step_finish(self) -> None:
+        """Finish the switchovers that an interrupted run left half done."""
+        record = self.record
+        drains = [
+            self._drain(hosts=[it["host"]], master_names=it["master_names"], prefer=it["prefer"])
+            for it in finishing_drains(record.pending)
+        ]
+        rows = [move for drain in drains for move in drain.masters]
+        self.record = with_results(record, record.pending, rows, f"{self.batch.attempt_id} finished", is_later=True)
+        self._note_failure("drain", "; ".join(filter(None, map(_drain_failures, drains))))
+
+    def step_check(self) -> None:
+        """Check that the hosts can be taken down, make the plan for them, and print which masters will move."""
+        topology = self._topology()
+        self._make_plan(topology)
+        if self._wait_for_aof(topology, "look"):
+            # The servers may have changed during the wait, and not_after may have passed.
+            topology, self.progress.batch = self._topology(), replace(self.batch, began_at=self.now())
+            self._make_plan(topology)
+        if self.plan.moves and USERS not in self.batch.waivers:
+            self._make_plan(topology, self._check_health([move.name for move in self.plan.moves], "before"))
+        record = self.record
+        lines = [f"{', '.join(self.batch.hosts)}: {len(record.done)} of {len(record.hosts)} hosts are done"]
+        for move in self.plan.moves:
+            lines.append(f"  {move.name} leaves {' for '.join(filter(None, (move.old_master, move.planned_master)))}")
+        self.show(lines)
+
+    def step_copy_to_drain(self) -> None:
+        """Back up the files that the cordon or the switchovers will rewrite."""
+        hosts = self.batch.hosts
+        if self.plan.touched:
+            groups = self._copy(lambda group: group.nodes if group.master_on(hosts) else group.on(hosts))
+            if not self.options["cordon"] and not any(group.master_on(hosts) for group in groups):
+                # Nothing will rewrite these files. They only need their roles, which one call writes.
+                self._call_for_copied("set_role", self._needs_role)
+
+    def step_drain(self) -> None:
+        """Move every master off the hosts, and write the state file before and after.
+
+        With the option ``cordon``, the nodes on these hosts are first marked so that Sentinel promotes them last.
         """
-        {
-            "copy_to_finish": lambda: self._copy(lambda group: group.nodes),
-            "finish": self._finish_interrupted_moves,
-            "check": self._precheck_hosts,
-            "copy_to_drain": self._copy_to_drain,
-            "drain": self._cordon_and_drain_hosts,
-            "wait_for_aof": self._wait_for_aof_after_drain,
-            "verify": self._wait_for_sync_and_postcheck,
-            "prove": lambda: self.seen.update(maintained=self.run_module("topology_info", {})),
-            "check_takeover": self._check_takeover,
-            "copy_to_uncordon": self._copy_to_uncordon,
-            "uncordon": self._uncordon_hosts,
-            "put_back": self._put_back,
-            "put_back_with_role": self._put_back_with_role,
-            "release": self._mark_hosts_done,
-        }[step]()
+        plan, hosts = self.plan, self.batch.hosts
+        # Stopped servers can be neither cordoned nor drained again.
+        is_drained = plan.is_down or not plan.touched
+        # A later run finishes the pending switchovers if this one is interrupted.
+        self._save(replace(self.record, in_hand=hosts, servers=plan.servers, is_drained=is_drained, pending=plan.moves))
+        if not is_drained:
+            self._stop_if("cordon", self._cordon("present") if self.options["cordon"] else "")
+            # Include masters on other hosts: Sentinel may have moved one here since the snapshot.
+            drain = self._drain(hosts=list(plan.avoid), master_names=list(plan.touched), targets=plan.targets)
+            failure = _drain_failures(drain)
+            rows = drain.masters if "masters" in drain.raw else self.shown_moves
+            self.record = replace(self._with_moves(rows), is_drained=not failure)
+            self._note_failure("drain", failure and ". ".join(it.rstrip(".") for it in (failure, *plan.obstacles)))
+        self._save(self.record)
+        self._stop_if(self.progress.stage, self.progress.failure)
+
+    def step_put_back(self) -> None:
+        """Restore the files that were backed up."""
+        self._call_for_copied("put_back")
+
+    def step_put_back_with_role(self) -> None:
+        """Restore the files that were backed up, with an up-to-date ``replicaof`` on the hosts of the batch.
+
+        The nodes on those hosts restart next, and an edited file may name a stale role even if nothing has rewritten it.
+        """
+        if copied := self.progress.copied:
+            follows = {node.address: node.follows for group in self._groups_for_edits() for node in group.nodes}
+            self.progress.copied = tuple(replace(node, follows=follows.get(node.address, "")) for node in copied)
+            self._call_for_copied("put_back", self._needs_role)
+
+    def step_wait_for_aof(self) -> None:
+        """Wait for append-only files once more, because a former master may have needed a full resync."""
+        if self.plan.moves and self._wait_for_aof(self._topology(), "drain"):
+            names = ", ".join(it.name for it in self._groups(self._topology()) if it.master_on(self.batch.hosts))
+            moved_back = f"the master of {names} moved back to this host during the wait for an append-only file"
+            self._stop_if("drain", names and moved_back)
+
+    def step_verify(self) -> None:
+        """Wait until every server is back and in sync, then post-check each master with a node on the hosts."""
+        # After a mere start, a unit that is not enabled would fail again at the next reboot.
+        advice = [
+            f"If a server does not come back on {host}, run there: systemctl enable --now {' '.join(units)}."
+            for host in self.batch.hosts
+            if (units := self.batch.disabled.get(host))
+        ]
+        self.show(advice)
+        limits = self._role_options("rewrite_config", "max_lag_bytes", "timeout", "stall_timeout", "poll_interval")
+        wait = self.run_module("wait_for_servers", {**limits, "expected": self.plan.expected, "demote": True})
+        self.progress.second_masters = tuple(wait.get("second_masters") or ())
+        unsettled = parse(TaskResult, wait).failure(final_key="settled")
+        self._stop_if("wait", unsettled and " ".join([unsettled, *advice]))
+        if self.options["postcheck"]:
+            health = self._check_health(self.plan.touched, "after")
+            failed = (f"{it.item}: {text}" for it in health for text in failed_checks(it, self.batch.waivers))
+            self._stop_if("postcheck", "; ".join(failed))
+
+    def step_prove(self) -> None:
+        """Note which servers were restarted. If the role has chosen a host's services, all of them must have been."""
+        record, running = self.record, servers.servers_on(self._groups(self._topology()), self.batch.hosts)
+        self.record = record = replace(record, servers=servers.after(record.servers, running))
+        if left := [it.address for it in record.servers if it.host in self.must_restart and it.restarted is False]:
+            self._note_failure(
+                "maintenance",
+                f"{with_verb(left, 'was', 'were')} not restarted, as the run id shows. "
+                "Set rolling_services to the services that run the servers, or use your own tasks",
+            )
+
+    def step_check_takeover(self) -> None:
+        """Check that the replicas on the hosts could be promoted; if not, warn or stop.
+
+        The check runs after the user's last task file, which may still configure those replicas.
+        """
+        batch, record = self.batch, self.record
+        health = self._check_health(self.plan.touched, "before", patience=0)
+        consents = ["takeover_data"] if self.move_options.get("accept_loss") else []
+        blockers = read_blockers(health, [*batch.waivers, *consents])
+        groups = batch.groups({it.item: it.snapshot for it in health}, record)
+        later_hosts = [host for host in record.hosts if host not in (*record.done, *batch.hosts)]
+        tolerated = [it.address for it in blockers] if FIT_REPLICAS in batch.waivers else record.blocked_before
+        failure, warnings = judge_batch(groups, blockers, batch.hosts, later_hosts, tolerated)
+        if warnings:
+            self.show(warnings)
+        self._stop_if("takeover", failure and f"{failure.rstrip('.')}. {self._cordon_harmed_hosts()}")
+
+    def step_copy_to_uncordon(self) -> None:
+        """Back up the files that lifting the cordon will rewrite."""
+        if self.plan.touched and self.has_cleanup():
+            self._copy(lambda group: group.on(self.batch.hosts))
+
+    def step_uncordon(self) -> None:
+        """Lift the cordon, if this maintenance has set it."""
+        if self._owns_cordon() and self.plan.leave:
+            self._note_failure("uncordon", self._cordon("absent"))
+            if not self.progress.failure:
+                self._save_cordoned(())
+
+    def step_release(self) -> None:
+        """Record the hosts as done."""
+        self._save(self._with_visit(finish(self.record, self.batch.hosts), "done"))
+
+    def note_hosts(self, lost: Sequence[str], task_failures: Mapping[str, Mapping[str, str]]) -> None:
+        """Note the hosts that Ansible has ``lost``, and the messages of the failed tasks, by host and stage."""
+        self._note_failure("lost", ", ".join(lost))
+        for stage in ("before", "maintenance", "after"):
+            failed = (f"{host}: {it[stage]}" for host, it in task_failures.items() if it.get(stage))
+            self._note_failure(stage, "; ".join(failed))
 
     def receive(self, results: Iterable[Result]) -> None:
-        """Raise ``StopError`` if the ``results`` of the script show a failed backup or restore of redis.conf."""
-        self._stop_for_edits(failures(parse(Answer, result) for result in results))
+        """Take the ``results`` of the calls. Raise ``StopError`` if a backup or restore of redis.conf has failed."""
+        self.progress.calls = ()
+        self._stop_if("edits", failures(parse(Answer, result) for result in results))
 
     def with_shown_move(self, row: Result) -> dict[str, Any]:
         """Note the result of a switchover while its drain is still running, and return the state that includes it."""
         self.shown_moves += [move for move in [read_move(row)] if move.outcome == "switched"]
-        return with_shown_moves(parse(Batch, self.seen), self.shown_moves).as_result()
+        return self._with_moves(self.shown_moves).as_result()
+
+    def has_cleanup(self) -> bool:
+        """Return whether the hosts have a cordon of this maintenance, or may have a role in a read-only file."""
+        return self._owns_cordon() or not set(self.batch.edits.lent).isdisjoint(self.batch.hosts)
 
     def record_stop(self) -> dict[str, Any]:
         """Write to the state file where the run has stopped, and return the role's result.
 
-        If no step has failed, for example because that file cannot be written, report the state that was last stored.
+        It has no stage and no message if no step has failed, for example because that file cannot be written.
         """
-        end: dict[str, Any] = self._compute_batch_state()["end"]
-        if end["stage"]:
-            # The error to report is the one that came before.
-            if end["state"]:
-                self.store(end["state"])
-            return end
-        stored = read_record(self.seen["state"])
-        left = [host for host in stored.hosts if host not in stored.done]
-        return {**end, "state": stored.as_result(), "done": list(stored.done), "left": left}
+        stage, message = self.progress.stage, ""
+        try:
+            record = self.record
+        except RefusalError as refusal:
+            message = explain(refusal, self.batch.state_path)
+            return {"state": {}, "done": [], "left": [], "stage": "look", "msg": message}
+        left = [host for host in record.hosts if host not in record.done]
+        if stage:
+            record = record if stage in ("late", "look") else self._with_visit(record, f"stopped {STAGES[stage]}")
+            # If this fails too, the error to report is still the one that came before.
+            self.store(record.as_result())
+            message = (
+                f"Stopped at {', '.join(self.batch.hosts)}, {STAGES[stage]}: {self.progress.failure.rstrip('.')}. "
+                f"Done: {', '.join(record.done) or 'none'}. Left: {', '.join(left)}. "
+                f"{'Rerun in the next window' if stage == 'late' else 'Fix the error and rerun'} to resume at this host."
+            )
+        return {"state": record.as_result(), "done": list(record.done), "left": left, "stage": stage, "msg": message}
 
-    def _compute_batch_state(self) -> dict[str, Any]:
-        """Recompute the plan, any failure and the state file's content for the hosts under maintenance."""
-        return flow({**self.seen, "now": self.now()})
+    def _note_failure(self, stage: str, failure: str) -> None:
+        """Keep the first ``failure`` that is not empty. The next step stops for it, unless it is in ``ALWAYS``."""
+        if failure and not self.progress.failure:
+            self.progress.stage, self.progress.failure = stage, failure
 
-    def _finish_interrupted_moves(self) -> None:
-        """Finish the switchovers that an interrupted run left half done, because they may still block writes."""
-        self.seen["finished"] = [
-            self._run_drain_module(hosts=[drain["host"]], master_names=drain["master_names"], prefer=drain["prefer"])
-            for drain in self._compute_batch_state()["finish"]
-        ]
+    def _stop_if(self, stage: str, failure: str) -> None:
+        self._note_failure(stage, failure)
+        if failure:
+            raise StopError(failure)
 
-    def _precheck_hosts(self) -> None:
-        """Check that the next hosts can be taken down, and print which masters will move; else raise ``StopError``."""
-        self.seen["topology"] = self.run_module("topology_info", {})
-        if self._wait_for_aof(parse(Topology, self.seen["topology"])):
-            # The servers may have changed during the wait, and not_after may have passed.
-            self.seen.update(topology=self.run_module("topology_info", {}), began_at=self.now())
-        step = self._batch_state_or_raise_if_failed()["step"]
-        if USERS not in self.seen["waivers"]:
-            self.seen["takeover"] = [self._run_health_check(name, "before") for name in step["master_names"]]
-            step = self._batch_state_or_raise_if_failed()["step"]
-        self.show(step["lines"])
+    def _make_plan(self, topology: Topology, prechecks: Sequence[Health] = ()) -> None:
+        self._stop_if("late", too_late(self.batch.not_after, self.batch.began_at))
+        self._stop_if("look", topology.failure(final_key="masters"))
+        self.progress.plan = plan_takedown(self.batch, self.record, topology.masters, prechecks)
+        self._stop_if("look", self.plan.refusal)
 
-    def _wait_for_aof_after_drain(self) -> None:
-        """Wait for append-only files once more, because a former master may have needed a full resync."""
-        if not self._batch_state_or_raise_if_failed()["step"]["master_names"]:
-            return
-        if self._wait_for_aof(parse(Topology, self.run_module("topology_info", {}))):
-            now = flow({**self.seen, "topology": self.run_module("topology_info", {}), "now": self.now()})
-            if names := now["step"]["master_names"]:
-                self.seen["aof_failure"] = (
-                    f"the master of {', '.join(names)} moved back to this host during the wait for an append-only file"
-                )
-                raise StopError(self.seen["aof_failure"])
-
-    def _wait_for_aof(self, topology: Topology) -> bool:
+    def _wait_for_aof(self, topology: Topology, stage: str) -> bool:
         """Wait until each node that is about to be stopped or promoted has completed its append-only file.
 
-        Return whether there was anything to wait for. Raise ``StopError`` after the role's ``timeout``.
+        Return whether there was anything to wait for. Stop in ``stage`` after the role's ``timeout``.
         """
-        step = self._batch_state_or_raise_if_failed()["step"]
         began_s, next_line_s = time.monotonic(), 0.0
         files = Files().after(topology)
-        while nodes := unfinished_files(topology, step, files.complete):
+        while nodes := unfinished_files(topology, self.plan, files.complete):
             waited_s = time.monotonic() - began_s
             if waited_s >= next_line_s:
                 self.show([waiting_line(nodes, waited_s)])
                 next_line_s = waited_s + REPORT_INTERVAL_S
             if waited_s >= self.options["timeout"]:
-                self.seen["aof_failure"] = failure = timeout_message(nodes, waited_s)
-                raise StopError(failure)
+                self._stop_if(stage, timeout_message(nodes, waited_s))
             time.sleep(self.options["poll_interval"])
             # A poll that has failed does not show that the file is complete.
-            polled = parse(Topology, self.run_module("topology_info", {}))
+            polled = self._topology()
             topology = polled if "masters" in polled.raw else topology
             files = files.after(topology)
         return next_line_s > 0
-
-    def _copy_to_drain(self) -> None:
-        batch = self.seen["batch"]
-        if self._batch_state_or_raise_if_failed()["step"]["touched"]:
-            groups = self._copy(lambda group: group.nodes if group.master_on(batch) else group.on(batch))
-            if not self.options["cordon"] and not any(group.master_on(batch) for group in groups):
-                # Nothing will rewrite these files. They only need their roles, which one call writes.
-                nodes = (node for group in groups for node in group.on(batch))
-                self.calls = calls("set_role", nodes, self.seen["edits"].get("hosts") or (), self._needs_role)
-                del self.seen["put_back"]
-
-    def _copy_to_uncordon(self) -> None:
-        if self._batch_state_or_raise_if_failed()["step"]["touched"] and self.has_cleanup():
-            self._copy(lambda group: group.on(self.seen["batch"]))
 
     def _copy(self, rewritten: Callable[[MasterGroup], Iterable[Node]]) -> list[MasterGroup]:
         """Queue backups of redis.conf for the role to make, so that CONFIG REWRITE cannot erase the user's edits.
@@ -187,94 +367,25 @@ class Steps:
         ``rewritten`` selects the affected nodes of each master. Return the current topology, or an empty list if no
         host's files are accessible.
         """
-        hosts = self.seen["edits"].get("hosts") or ()
-        groups = self._read_groups_anew() if hosts else []
-        nodes = [node for group in groups for node in rewritten(group)]
-        self.calls, self.seen["put_back"] = calls("copy", nodes, hosts), calls("put_back", nodes, hosts)
-        self.seen["copied"] = [asdict(node) for node in nodes]
+        hosts = self.batch.edits.hosts
+        groups = self._groups_for_edits() if hosts else []
+        nodes = [node for group in groups for node in rewritten(group) if node.host in hosts and node.config_file]
+        self.progress.calls, self.progress.copied = tuple(calls("copy", nodes, hosts)), tuple(nodes)
         return groups
 
-    def _put_back(self) -> None:
-        self.calls = self.seen.pop("put_back", [])
-
-    def _put_back_with_role(self) -> None:
-        """Queue the restore of the redis.conf backups, with an up-to-date ``replicaof`` on the hosts under maintenance.
-
-        The nodes on those hosts restart next, and an edited file may name a stale role even if nothing has rewritten
-        the file.
-        """
-        if self.seen.get("put_back"):
-            follows = {node.address: node.follows for group in self._read_groups_anew() for node in group.nodes}
-            nodes = (parse(Node, it, follows=follows.get(it["address"], "")) for it in self.seen["copied"])
-            self.seen["put_back"] = calls("put_back", nodes, self.seen["edits"]["hosts"], self._needs_role)
-        self._put_back()
+    def _call_for_copied(self, action: str, with_role: Callable[[Node], bool] | None = None) -> None:
+        self.progress.calls = tuple(calls(action, self.progress.copied, self.batch.edits.hosts, with_role))
+        self.progress.copied = ()
 
     def _needs_role(self, node: Node) -> bool:
         """Return whether to write a node's role into its file. A read-only file only borrows it, so it always may."""
-        is_lent = node.config_file in self.seen["edits"].get("lent", {}).get(node.host, ())
-        return node.host in self.seen["batch"] and (is_lent or bool(self.options["rewrite_config"]))
+        is_lent = node.config_file in self.batch.edits.lent.get(node.host, ())
+        return node.host in self.batch.hosts and (is_lent or bool(self.options["rewrite_config"]))
 
-    def _read_groups_anew(self) -> list[MasterGroup]:
-        topology = parse(Topology, self.run_module("topology_info", {}))
-        self._stop_for_edits("" if "masters" in topology.raw else topology.reason)
-        return self._groups_of(topology)
-
-    def _groups_of(self, topology: Topology) -> list[MasterGroup]:
-        record, shared = read_record(self.seen["state"]), self.seen.get("shared")
-        return read_groups(topology.masters, self.seen["hosts"], record.hosts, shared, record.maintenance)
-
-    def _stop_for_edits(self, failure: str) -> None:
-        if failure:
-            self.seen["edits_failure"] = failure
-            raise StopError(failure)
-
-    def _cordon_and_drain_hosts(self) -> None:
-        """Move every master off the hosts under maintenance, saving the state file before and after.
-
-        With the option ``cordon``, the nodes on these hosts are first marked so that Sentinel promotes them last.
-        """
-        self._save_state(self._batch_state_or_raise_if_failed()["begun"])
-        step = self._compute_batch_state()["step"]
-        if step["touched"] and not step["is_down"]:
-            self.seen["cordon"] = self._run_cordon_module(step["leave"], "present")
-            self._batch_state_or_raise_if_failed()
-            # Include masters on other hosts: Sentinel may have moved one here since the snapshot.
-            self.seen["drain"] = self._run_drain_module(
-                hosts=step["avoid"], master_names=step["touched"], targets=step["targets"]
-            )
-            if "masters" not in self.seen["drain"]:
-                self.seen["state"] = with_shown_moves(parse(Batch, self.seen), self.shown_moves).as_result()
-        self._save_state(self._compute_batch_state()["drained"])
-        self._batch_state_or_raise_if_failed()
-
-    def _wait_for_sync_and_postcheck(self) -> None:
-        """Wait until every server is back and in sync, then post-check each master with a node on the hosts."""
-        step = self._batch_state_or_raise_if_failed()["step"]
-        limits = self._select_role_options(
-            "rewrite_config", "max_lag_bytes", "timeout", "stall_timeout", "poll_interval"
-        )
-        self.show(boot_advice(parse(Batch, self.seen)))
-        self.seen["wait"] = self.run_module(
-            "wait_for_servers", {**limits, "expected": step["expected"], "demote": True}
-        )
-        self._batch_state_or_raise_if_failed()
-        if self.options["postcheck"]:
-            self.seen["health"] = [self._run_health_check(name, "after") for name in step["touched"]]
-            self._batch_state_or_raise_if_failed()
-
-    def _check_takeover(self) -> None:
-        """Check that the replicas on the hosts just maintained could be promoted; if not, warn or raise ``StopError``.
-
-        The check runs after the user's last task file, which may still configure those replicas.
-        """
-        names = self._batch_state_or_raise_if_failed()["step"]["touched"]
-        health = [parse(Health, self._run_health_check(name, "before", patience=0)) for name in names]
-        failure, warnings = judge_takeover(parse(Batch, self.seen), health, bool(self.move_options.get("accept_loss")))
-        if warnings:
-            self.show(warnings)
-        if failure:
-            self.seen["takeover_failure"] = failure = f"{failure.rstrip('.')}. {self._cordon_harmed_hosts()}"
-            raise StopError(failure)
+    def _groups_for_edits(self) -> list[MasterGroup]:
+        topology = self._topology()
+        self._stop_if("edits", topology.failure(final_key="masters"))
+        return self._groups(topology)
 
     def _cordon_harmed_hosts(self) -> str:
         """Make Sentinel promote last (cordon) the replicas that the maintenance has left unfit to be a master.
@@ -283,72 +394,72 @@ class Steps:
         now too small, and promoting that replica would evict keys on all nodes. The cordon is not saved, so that
         redis.conf stays as the user's tasks left it.
         """
-        progress = parse(Batch, self.seen)
-        groups = self._groups_of(progress.topology)
-        if not self._owns_cordon() and cordoned_hosts(groups, progress.batch):
+        if self.plan.has_cordon and not self._owns_cordon():
             return "The host's existing cordon stays. Sentinel may still promote a replica there that is not cordoned"
         if not self.options["cordon"]:
-            self._save_cordoned(progress.batch)
-            hosts = self._compute_batch_state()["step"]["leave"]
-            result = self.run_module("cordon", {"hosts": hosts, "rewrite_config": False})
-            if result.get("failed"):
+            self._save_cordoned(self.batch.hosts)
+            if why := self._cordon("present", rewrite_config=False):
                 return (
                     "Sentinel may still promote this replica if the master dies, because the cordon was not confirmed: "
-                    f"{result['msg']}"
+                    f"{why}"
                 )
         return "The host is cordoned, so that Sentinel promotes it last. The resumed run lifts the cordon"
 
-    def has_cleanup(self) -> bool:
-        """Return whether the current hosts have a cordon of this maintenance, or may have a role in a read-only file."""
-        return self._owns_cordon() or not set(self.seen["edits"].get("lent", ())).isdisjoint(self.seen["batch"])
-
     def _owns_cordon(self) -> bool:
-        """Return whether this maintenance itself cordons the current hosts, and so has to undo that afterwards.
-
-        A cordon changes ``replica-priority`` so that Sentinel promotes a node last.
-        """
-        return bool(self.options["cordon"] or set(read_record(self.seen["state"]).cordoned) & set(self.seen["batch"]))
+        """Return whether this maintenance itself cordons the hosts, and so has to undo that afterwards."""
+        return bool(self.options["cordon"] or set(self.record.cordoned) & set(self.batch.hosts))
 
     def _save_cordoned(self, hosts: tuple[str, ...]) -> None:
-        record = read_record(self.seen["state"])
-        if record.cordoned != hosts:
-            self._save_state(replace(record, cordoned=hosts).as_result())
+        if self.record.cordoned != hosts:
+            self._save(replace(self.record, cordoned=hosts))
 
-    def _uncordon_hosts(self) -> None:
-        self.seen["uncordon"] = self._run_cordon_module(
-            self._batch_state_or_raise_if_failed()["step"]["leave"], "absent"
-        )
-        if self.seen["uncordon"] and not self.seen["uncordon"].get("failed"):
-            self._save_cordoned(())
-
-    def _mark_hosts_done(self) -> None:
-        self._save_state(self._batch_state_or_raise_if_failed()["end"]["state"])
-
-    def _batch_state_or_raise_if_failed(self) -> dict[str, Any]:
-        """Return the current plan and state for the hosts under maintenance; raise ``StopError`` if a step failed."""
-        decisions = self._compute_batch_state()
-        if decisions["stop"]["msg"]:
-            raise StopError(decisions["stop"]["msg"])
-        return decisions
-
-    def _save_state(self, state: Result) -> None:
-        if failure := self.store(state):
+    def _save(self, record: Record) -> None:
+        if failure := self.store(record.as_result()):
             raise StopError(failure)
-        self.seen["state"] = state
+        self.record = record
 
-    def _run_drain_module(self, **arguments: Any) -> Result:
-        return self.run_module("drain", {**self.move_options, **self._select_role_options("max_parallel"), **arguments})
+    def _with_moves(self, rows: Sequence[Move]) -> Record:
+        return with_results(self.record, self.plan.moves, rows, self.batch.attempt_id, is_later=False)
 
-    def _run_cordon_module(self, hosts: list[str], state: str) -> Result:
-        arguments = {"hosts": hosts, "state": state, **self._select_role_options("rewrite_config")}
-        is_wanted = self._owns_cordon() if state == "absent" else self.options["cordon"]
-        return self.run_module("cordon", arguments) if is_wanted and hosts else {}
+    def _with_visit(self, record: Record, outcome: str) -> Record:
+        visit = {"hosts": list(self.batch.hosts), "outcome": outcome, "began_at": self.batch.began_at}
+        second_masters = {"second_masters": list(self.progress.second_masters)} if self.progress.second_masters else {}
+        return replace(record, visits=(*record.visits, {**visit, "ended_at": self.now(), **second_masters}))
 
-    def _run_health_check(self, master_name: str, phase: str, **more: Any) -> Result:
-        arguments = {"master_name": master_name, "phase": phase, **more, **self._select_role_options("max_lag_bytes")}
-        if self.options["min_sentinels"]:
-            arguments.update(self._select_role_options("min_sentinels"))
-        return {**self.run_module("health_check", arguments), "item": master_name}
+    def _topology(self) -> Topology:
+        return parse(Topology, self.run_module("topology_info", {}))
 
-    def _select_role_options(self, *names: str) -> dict[str, Any]:
+    def _groups(self, topology: Topology) -> list[MasterGroup]:
+        return self.batch.groups(topology.masters, self.record)
+
+    def _drain(self, **arguments: Any) -> Drain:
+        arguments = {**self.move_options, **self._role_options("max_parallel"), **arguments}
+        return parse(Drain, self.run_module("drain", arguments))
+
+    def _cordon(self, state: str, **more: Any) -> str:
+        """Set or lift the cordon of the hosts, and return why that has failed; empty if it has not."""
+        arguments = {"hosts": list(self.plan.leave), "state": state, **self._role_options("rewrite_config"), **more}
+        result = self.run_module("cordon", arguments) if self.plan.leave else {}
+        return parse(TaskResult, result).failure(final_key="nodes")
+
+    def _check_health(self, names: Sequence[str], phase: str, **more: Any) -> list[Health]:
+        limits = {"max_lag_bytes": self.options["max_lag_bytes"]}
+        limits |= self._role_options("min_sentinels") if self.options["min_sentinels"] else {}
+        results = (
+            self.run_module("health_check", {"master_name": it, "phase": phase, **limits, **more}) for it in names
+        )
+        return [parse(Health, result, item=name) for name, result in zip(names, results)]
+
+    def _role_options(self, *names: str) -> dict[str, Any]:
         return {name: self.options[name] for name in names}
+
+
+def _drain_failures(drain: Drain) -> str:
+    """Return a message that names the masters which could not be moved, and why; empty on success."""
+    left = [f"{move.name}: {move.outcome}: {move.msg}" for move in drain.masters if move.needs_attention]
+    return "; ".join(left) or drain.failure(final_key="masters")
+
+
+def hook_failure(failed: Result, stage: str, has_no_log: object) -> dict[str, Any]:
+    """Return ``{stage: message}`` for a failed task of the user. The message is hidden if the task has ``no_log``."""
+    return {stage: failure_of(hook_cause(failed, has_no_log) or {"failed": True})}

@@ -12,7 +12,7 @@ from collections.abc import Sequence
 
 from ....module_utils._model.abridged import abridged
 from ....module_utils._model.wording import counted, with_verb
-from .order import MasterGroup, masters_on
+from .groups import MasterGroup
 
 _BY_HAND = "restart the servers by hand, one at a time, and move the master away first with the playbook failover."
 
@@ -127,39 +127,3 @@ def _too_few_replicas(group: MasterGroup, batch: Sequence[str], min_replicas: in
         return f"no node of {group.name} that is in sync would be left. {advice if missing else 'Add a replica.'}"
     least = f"{min_replicas} {'is' if min_replicas == 1 else 'are'} required (rolling_min_replicas)"
     return f"{counted(left, 'replica')} of {group.name} in sync would be left, and {least}. {advice}"
-
-
-def batches(
-    groups: Sequence[MasterGroup], wanted: Sequence[str], serial: int, min_replicas: int, first: Sequence[str] = ()
-) -> list[list[str]]:
-    """Split the hosts into batches that can be taken down together, in the order of their maintenance.
-
-    Hosts without a master come first, so that the masters of later hosts can move to a host that is done. Of the other
-    hosts, those with fewer masters come first. Two hosts with nodes of the same master are never in one batch.
-
-    Args:
-        groups: The masters.
-        wanted: The hosts.
-        serial: How many may go together, at most.
-        min_replicas: How many replicas in sync each master must keep.
-        first: The hosts that go before all others.
-    """
-    position = {host: number for number, host in enumerate(wanted)}
-    left = sorted(wanted, key=lambda host: (host not in first, masters_on(groups, host), position[host]))
-    found: list[list[str]] = []
-    while left:
-        batch = [left.pop(0)]
-        # A host without masters is never in a batch with one that has some: it would have to wait until those have
-        # moved.
-        alike = [host for host in left if (masters_on(groups, host) == 0) == (masters_on(groups, batch[0]) == 0)]
-        for host in alike:
-            if len(batch) < serial and _may_join(groups, batch, host, min_replicas):
-                batch.append(host)
-                left.remove(host)
-        found.append(batch)
-    return found
-
-
-def _may_join(groups: Sequence[MasterGroup], batch: Sequence[str], host: str, min_replicas: int) -> bool:
-    shared = any(group.possibly_on(batch) and group.possibly_on([host]) for group in groups)
-    return not shared and not takedown_refusal(groups, [*batch, host], min_replicas)

@@ -5,8 +5,10 @@
 
 from __future__ import annotations
 
+import copy
 import json
 from collections.abc import Mapping, Sequence
+from dataclasses import asdict
 from typing import Any
 
 import pytest
@@ -14,20 +16,30 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.context 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.host_match import host_addresses
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.health import Topology
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.health import Health, Topology
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import Move
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move_back import plan_failback
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.flow import (
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.batch import (
+    Batch,
+    Takedown,
+    plan_takedown,
+)
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.groups import read_groups
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.moves import give_back, with_results
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.order import targets
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.plan import connection, plan
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import (
+    Record,
     end,
-    flow,
+    read_record,
+)
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.steps import (
+    Progress,
+    Steps,
+    StopError,
     hook_failure,
 )
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.moves import give_back, with_results
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.order import read_groups, targets
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.plan import connection, plan
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import Record, read_record
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.steps import Steps, StopError
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window
 from unit.builders import OM, R, S, snapshot
 
@@ -239,8 +251,8 @@ def test_machine_with_two_inventory_names_is_maintained_under_requested_name() -
     hosts = {"cache-2": ["192.0.2.2", "cache-2"], **HOSTS}
     found = plan(asked(MIXED, hosts=hosts, wanted="redis"))
     assert (found["refusal"], set(found["order"])) == ("", set(HOSTS))
-    step = flow(at(["redis-2"], hosts=hosts))["step"]
-    assert (step["refusal"], step["leave"]) == ("", ["192.0.2.2"])
+    step = takedown(at(["redis-2"], addresses=hosts))
+    assert (step.refusal, step.leave) == ("", ("192.0.2.2",))
 
 
 def with_shared_address(wanted: str, **hostvars: Mapping[str, str]) -> tuple[dict[str, Any], dict[str, Any]]:
@@ -249,7 +261,9 @@ def with_shared_address(wanted: str, **hostvars: Mapping[str, str]) -> tuple[dic
     hosts = {"hosts": host_addresses(inventory), "shared": host_addresses(inventory, shared=True)}
     masters = {"shop": master(6379, (1, 2, 3), (11, 2, 3))}
     inputs = asked(masters, wanted=wanted, **hosts)
-    return inputs, at([], **hosts, topology={"masters": masters}, state=plan(inputs)["state"])
+    return inputs, at(
+        [], addresses=hosts["hosts"], shared=hosts["shared"], topology={"masters": masters}, state=plan(inputs)["state"]
+    )
 
 
 @pytest.mark.parametrize("wanted", ["r", ""])
@@ -262,9 +276,9 @@ def test_machine_with_two_addresses_is_drained_under_either_inventory_name(
     found = plan(inputs)
     assert (found["refusal"], found["order"]) == ("", ["r"] if wanted else ["redis-2", "redis-3", "web", "r"])
     for host in {"web", "r"} & set(found["order"]):
-        step = flow({**batch, "batch": [host]})["step"]
-        assert (step["refusal"], step["master_names"], step["touched"]) == ("", ["shop"], ["shop"])
-        assert step["avoid"] == ["192.0.2.1"]
+        step = takedown({**batch, "hosts": [host]})
+        assert (step.refusal, names(step), step.touched) == ("", ["shop"], ("shop",))
+        assert step.avoid == ("192.0.2.1",)
 
 
 def test_node_on_ssh_address_of_maintained_host_counts_as_down() -> None:
@@ -283,9 +297,9 @@ def test_node_on_shared_ssh_address_is_drained_but_not_cordoned() -> None:
         in plan(inputs)["lines"]
     )
     state = {**batch["state"], "done": ["redis-1", "redis-3"]}
-    step = flow({**batch, "batch": ["redis-2"], "state": state})["step"]
-    assert (step["refusal"], step["targets"]) == ("", {"shop": "192.0.2.3:6379"})
-    assert (step["leave"], step["avoid"]) == (["192.0.2.2"], ["192.0.2.1", "192.0.2.2"])
+    step = takedown({**batch, "hosts": ["redis-2"], "state": state})
+    assert (step.refusal, step.targets) == ("", {"shop": "192.0.2.3:6379"})
+    assert (step.leave, step.avoid) == (("192.0.2.2",), ("192.0.2.1", "192.0.2.2"))
 
 
 def test_drain_avoids_both_inventory_hosts_that_share_ssh_address() -> None:
@@ -293,9 +307,9 @@ def test_drain_avoids_both_inventory_hosts_that_share_ssh_address() -> None:
     inputs, batch = with_shared_address("", **hostvars)
     assert plan(inputs)["order"][0] == "redis-3"
     for host in ("redis-1", "redis-2"):
-        step = flow({**batch, "batch": [host], "state": {**batch["state"], "done": ["redis-3"]}})["step"]
-        assert (step["refusal"], step["targets"]) == ("", {"shop": "192.0.2.3:6379"})
-        assert step["avoid"] == ["192.0.2.1", "192.0.2.2"]
+        step = takedown({**batch, "hosts": [host], "state": {**batch["state"], "done": ["redis-3"]}})
+        assert (step.refusal, step.targets) == ("", {"shop": "192.0.2.3:6379"})
+        assert step.avoid == ("192.0.2.1", "192.0.2.2")
 
 
 @pytest.mark.parametrize("login", ["192.0.2.1", "198.51.100.1"])
@@ -314,7 +328,7 @@ def test_same_ssh_address_with_different_port_counts_as_separate_machine(login, 
         for n, port in enumerate((first, second), 1)
     }
     _inputs, batch = with_shared_address("", **hostvars)
-    assert flow({**batch, "batch": ["redis-2"]})["step"]["master_names"] == moved
+    assert names(takedown({**batch, "hosts": ["redis-2"]})) == moved
 
 
 @pytest.mark.parametrize(("forwarded", "is_refused"), [("r", False), ("web", True)])
@@ -342,9 +356,9 @@ def test_only_a_restart_moves_the_master_within_a_shared_machine(maintenance, lo
     inputs["masters"]["shop"]["nodes"][2]["replication"]["priority"] = priority
     planned = plan({**inputs, "maintenance": maintenance})
     refused = {"masters": [{"name": "shop", "outcome": "refused", "error": "no_eligible_replica", "msg": "None."}]}
-    ended = flow({**batch, "batch": ["redis-1"], "state": planned["state"], "drain": refused})
-    assert (planned["refusal"], len(ended["step"]["avoid"])) == ("", avoided)
-    for text in (planned["summary"], ended["end"]["msg"]):
+    ended = Visit({**batch, "hosts": ["redis-1"], "state": planned["state"], "drain": refused})
+    assert (planned["refusal"], len(ended.steps.plan.avoid)) == ("", avoided)
+    for text in (planned["summary"], ended.stopped["msg"]):
         assert ("shop cannot be on redis-2 while redis-1 is maintained" in text) is is_stuck
 
 
@@ -417,7 +431,7 @@ def test_resumed_run_remembers_replicas_ineligible_before_maintenance_began(at_f
     masters = {"shop": master(6379, (1, 2, 3))}
     stored = json.dumps({**plan(asked(masters, health=health(at_first)))["state"], "in_hand": ["redis-2"]})
     found = plan(asked(masters, health=health(at_resume), state=stored))
-    assert found["blocked_before"] == ["192.0.2.2:6379"] * at_first
+    assert found["state"].get("blocked_before", []) == ["192.0.2.2:6379"] * at_first
 
 
 def test_its_own_cordon_on_the_only_replica_does_not_keep_a_maintenance_from_resuming() -> None:
@@ -472,20 +486,88 @@ def test_unfinished_state_file_for_other_maintenance_tasks_is_refused() -> None:
 
 
 def at(batch: Sequence[str], done: Sequence[str] = (), **more: Any) -> dict[str, Any]:
-    return {
-        "batch": list(batch),
-        "hosts": HOSTS,
-        "min_replicas": 1,
-        "waivers": [],
-        "state": state(done),
-        "now": NOW,
-        "topology": {"masters": MIXED},
-        "drain": {},
-        "wait": {},
-        "health": {},
-        "task_failures": {host: {} for host in batch},
-        **more,
-    }
+    """The fields of a ``Batch``, the ``state`` file before it, and what topology_info returns."""
+    given = {"addresses": HOSTS, "min_replicas": 1, "began_at": NOW}
+    return {"hosts": list(batch), "state": state(done), "topology": {"masters": MIXED}, **given, **more}
+
+
+def takedown(seen: Mapping[str, Any], prechecks: Sequence[Any] = ()) -> Takedown:
+    masters, health = parse(Topology, seen["topology"]).masters, [parse(Health, it) for it in prechecks]
+    return plan_takedown(parse(Batch, seen), read_record(seen["state"]), masters, health)
+
+
+def names(plan: Takedown) -> list[str]:
+    return [move.name for move in plan.moves]
+
+
+STEPS = ("finish", "check", "drain", "verify", "prove", "uncordon", "release")
+HOOK_AFTER = {"check": "before", "drain": "maintenance", "verify": "after"}
+
+
+class Visit:
+    """Runs the steps for a batch, as the action plugin does.
+
+    Args:
+        seen: The result of ``at``. A key with the name of a module, or ``after`` for the post-check, has the module's
+            result. A list has one for each call.
+        fails_at: The number of the call that ends like a killed module, or like a full disk.
+        failed_stage: The task file that fails.
+    """
+
+    def __init__(self, seen=None, steps=STEPS, fails_at=-1, failed_stage="", lost=(), must_restart=(), **options):
+        self.seen, self.fails_at = seen or at(["redis-1"]), fails_at
+        self.calls, self.arguments, self.written, self.lines, self.stopped = [], {}, [], [], {"stage": "", "msg": ""}
+        limits = dict.fromkeys(("max_parallel", "max_lag_bytes", "timeout", "stall_timeout"), 5) | {"poll_interval": 0}
+        options = {**limits, "rewrite_config": True, "cordon": True, "postcheck": True, "min_sentinels": 2, **options}
+        progress = Progress(parse(Batch, self.seen), self.seen["state"])
+        effects = (self.module, self.store, self.lines.extend, lambda: LATER)
+        self.steps = Steps(progress, options, {"timeout": 77}, *effects, must_restart)
+        try:
+            for step in steps:
+                self.run(step)
+                failures = {failed_stage: "broken"} if HOOK_AFTER.get(step) == failed_stage else {}
+                self.steps.note_hosts(lost if step == "check" else (), {self.seen["hosts"][0]: failures})
+        except StopError:
+            self.steps.store = lambda _state: ""
+            self.stopped = self.steps.record_stop()
+        self.state = self.stopped.get("state", self.steps.progress.state)
+
+    def run(self, step):
+        """Run a step as the next task does, and return the calls of the script that it asks for."""
+        self.steps.progress = parse(Progress, json.loads(json.dumps(asdict(self.steps.progress))))
+        self.steps.receive([])
+        self.steps.run(step)
+        return self.steps.progress.calls
+
+    def fails(self, call):
+        self.calls.append(call)
+        return len(self.calls) - 1 == self.fails_at
+
+    def store(self, state):
+        self.written.append(state)
+        return "disk full" * self.fails("store")
+
+    def module(self, name, arguments):
+        self.arguments[name] = arguments
+        if self.fails(name):
+            return {"rc": -9}
+        usual = {"topology_info": self.seen["topology"], "drain": {"masters": SWITCHED}}
+        key = "after" if arguments.get("phase") == "after" else name
+        result = self.seen.get(key, usual.get(name, {"nodes": [], "settled": True, "checks": []}))
+        return result.pop(0) if isinstance(result, list) else result
+
+
+def row(name: str, outcome: str, old: int, new: int, port: int = 6379) -> dict[str, Any]:
+    places = {"old_master": f"192.0.2.{old}:{port}", "new_master": f"192.0.2.{new}:{port}"}
+    return {"name": name, "outcome": outcome, "msg": outcome, "lossless": outcome == "switched" or None, **places}
+
+
+SWITCHED = [row("shop", "switched", 1, 3), row("cart", "switched", 1, 4, 6380)]
+
+
+def begin(seen: Mapping[str, Any]) -> dict[str, Any]:
+    """The state file just before the drain."""
+    return Visit(seen, ("check", "drain")).written[0]
 
 
 def watched_by(numbers: Sequence[int], silent: int = 0, quorum: int = 2, **of_node: Any) -> dict[str, Any]:
@@ -519,7 +601,7 @@ def watched_by(numbers: Sequence[int], silent: int = 0, quorum: int = 2, **of_no
 )
 def test_host_possibly_running_sentinel_needed_for_quorum_is_refused(masters: Any, host: str, said: str) -> None:
     planned = plan(asked(masters, wanted=[host]))["refusal"]
-    for refusal in (planned, flow(at([host], topology={"masters": masters}))["step"]["refusal"]):
+    for refusal in (planned, takedown(at([host], topology={"masters": masters})).refusal):
         assert said in refusal
         assert bool(refusal) == bool(said)
 
@@ -527,18 +609,21 @@ def test_host_possibly_running_sentinel_needed_for_quorum_is_refused(masters: An
 def test_run_resumes_at_interrupted_host_despite_stopped_sentinel_missing_from_inventory() -> None:
     healthy, stopped = watched_by((11, 12, 13)), watched_by((11, 12, 13), 13, state="unreachable")
     first = json.dumps(plan(asked(healthy))["state"])
-    begun = json.dumps(flow(at(["redis-3"], state=first, topology={"masters": healthy}))["begun"])
+    begun = json.dumps(begin(at(["redis-3"], state=first, topology={"masters": healthy})))
     assert plan(asked(stopped, state=begun))["order"] == ["redis-3", "redis-2", "redis-1"]
-    assert flow(at(["redis-3"], state=begun, topology={"masters": stopped}))["step"]["refusal"] == ""
+    assert takedown(at(["redis-3"], state=begun, topology={"masters": stopped})).refusal == ""
 
 
 def test_drain_prefers_already_maintained_hosts_as_targets() -> None:
-    step = flow(at(["redis-1"], ["redis-3", "redis-4"]))["step"]
-    assert step["leave"] == ["192.0.2.1"]
-    assert step["master_names"] == ["shop", "cart"]
-    assert step["targets"] == {"shop": "192.0.2.3:6379", "cart": "192.0.2.4:6380"}
-    assert step["expected"]["user"]["sentinels"], "its Sentinel is on this host"
-    assert step["lines"][1].strip() == "shop leaves 192.0.2.1:6379 for 192.0.2.3:6379"
+    step = takedown(at(["redis-1"], ["redis-3", "redis-4"]))
+    assert step.leave == ("192.0.2.1",)
+    assert names(step) == ["shop", "cart"]
+    assert step.targets == {"shop": "192.0.2.3:6379", "cart": "192.0.2.4:6380"}
+    assert step.expected["user"]["sentinels"], "its Sentinel is on this host"
+    assert (
+        Visit(at(["redis-1"], ["redis-3", "redis-4"])).lines[1].strip()
+        == "shop leaves 192.0.2.1:6379 for 192.0.2.3:6379"
+    )
 
 
 @pytest.mark.parametrize(
@@ -551,30 +636,29 @@ def test_wait_skips_already_down_sentinel_on_other_host_if_min_sentinels_allows(
 ) -> None:
     sentinels = [sentinel(1, 2, 2), sentinel(2, 2, 2, error="refused"), sentinel(3, 2, 2)]
     look = {"masters": {"shop": {**MIXED["shop"], "sentinels": sentinels}}}
-    step = flow(at([batch], topology=look, min_sentinels=min_sentinels))["step"]
-    assert step["expected"]["shop"]["sentinels"] == [f"192.0.2.{number}:26379" for number in waited_for]
+    step = takedown(at([batch], topology=look, min_sentinels=min_sentinels))
+    assert step.expected["shop"]["sentinels"] == [f"192.0.2.{number}:26379" for number in waited_for]
 
 
 def test_wait_skips_already_unsynced_replica_unless_on_maintained_host() -> None:
     look = {"masters": {"shop": master(6379, (1, 2, 3, 4), state="dead")}}
     for host, waited_for in (("redis-3", [1, 2, 3]), ("redis-4", [1, 2, 3, 4])):
-        step = flow(at([host], topology=look))["step"]
-        assert step["expected"]["shop"]["nodes"] == [f"192.0.2.{number}:6379" for number in waited_for]
+        step = takedown(at([host], topology=look))
+        assert step.expected["shop"]["nodes"] == [f"192.0.2.{number}:6379" for number in waited_for]
 
 
 def test_batch_with_two_nodes_of_same_master_is_refused_at_run_time() -> None:
     """`--limit` leaves out hosts, and the next ones take their places in the batches."""
-    found = flow(at(["redis-2", "redis-3"], min_replicas=0))
+    step = takedown(at(["redis-2", "redis-3"], min_replicas=0))
     assert (
-        found["step"]["refusal"]
-        == "redis-2 and redis-3 cannot be taken down together: more than one of them has a node of shop."
+        step.refusal == "redis-2 and redis-3 cannot be taken down together: more than one of them has a node of shop."
     )
 
 
 def test_drain_gets_no_explicit_targets_before_first_host_is_maintained() -> None:
-    step = flow(at(["redis-1"]))["step"]
-    assert step["master_names"] == ["shop", "cart"]
-    assert step["targets"] == {}
+    step = takedown(at(["redis-1"]))
+    assert names(step) == ["shop", "cart"]
+    assert step.targets == {}
 
 
 def test_replica_with_worse_priority_or_down_link_is_not_chosen_as_target() -> None:
@@ -603,83 +687,67 @@ def test_drained_masters_are_spread_evenly_over_maintained_hosts() -> None:
     assert sorted(address.split(":")[0] for address in chosen.values()) == ["192.0.2.2"] * 2 + ["192.0.2.3"] * 2
 
 
-STOPPED: dict[str, tuple[dict[str, Any], str, str]] = {
-    "nobody can be asked": ({"topology": {"msg": "no Sentinel answers"}}, "look", "no Sentinel answers"),
+CRASHED = {"failed": False, "rc": 1, "msg": "MODULE FAILURE"}
+STOPPED: dict[str, tuple[dict[str, Any], dict[str, Any], str, str]] = {
+    "nobody can be asked": ({"topology": {"msg": "no Sentinel answers"}}, {}, "look", "no Sentinel answers"),
     "quorum about to be lost": (
         {"topology": {"masters": {"shop": master(6379, (1, 2, 3), (1, 2, 3), 3)}}},
+        {},
         "look",
         "2 of 3 Sentinels of shop would be left",
     ),
-    "a host that is lost": ({"lost": ["redis-3"]}, "lost", "redis-3"),
-    "the hook before": ({"task_failures": {"redis-3": {"before": "no silence"}}}, "before", "redis-3: no silence"),
+    "a host that is lost": ({}, {"lost": ["redis-3"]}, "lost", "redis-3"),
+    "the hook before": ({}, {"failed_stage": "before"}, "before", "redis-3: broken"),
     "a master that stays": (
         {"drain": {"failed": False, "masters": [{"name": "shop", "outcome": "refused", "msg": "lagging"}]}},
+        {},
         "drain",
         "shop: refused: lagging",
     ),
-    "a drain that crashed": ({"drain": {"failed": False, "rc": 1, "msg": "MODULE FAILURE"}}, "drain", "MODULE FAILURE"),
+    "a drain that crashed": ({"drain": CRASHED}, {}, "drain", "MODULE FAILURE"),
     "a drain that could not ask anybody": (
         {"drain": {"failed": False, "masters": [], "error": "sentinel_unreachable", "msg": "no Sentinel answers"}},
+        {},
         "drain",
         "no Sentinel answers",
     ),
-    "the maintenance": (
-        {"task_failures": {"redis-3": {"maintenance": "no space"}}},
-        "maintenance",
-        "redis-3: no space",
-    ),
+    "the maintenance": ({}, {"failed_stage": "maintenance"}, "maintenance", "redis-3: broken"),
     "it does not come back": (
-        {
-            "wait": {
-                "failed": False,
-                "settled": False,
-                "error": "servers_timeout",
-                "msg": "Left: shop: 192.0.2.3:6379 does not answer",
-            }
-        },
+        {"wait_for_servers": {"settled": False, "error": "servers_timeout", "msg": "192.0.2.3:6379 does not answer"}},
+        {},
         "wait",
         "192.0.2.3:6379 does not answer",
     ),
-    "a wait that crashed": ({"wait": {"failed": False, "rc": 1, "msg": "MODULE FAILURE"}}, "wait", "MODULE FAILURE"),
-    "the check afterwards": (
-        {"health": [{"item": "shop", "checks": [{"name": "replica", "status": "critical", "detail": "gone"}]}]},
-        "postcheck",
-        "shop: replica: gone",
-    ),
-    "the cordon": ({"cordon": {"nodes": [], "error": "cordon_incomplete", "msg": "Left: a"}}, "cordon", "Left: a"),
-    "lifting the cordon": ({"uncordon": {"rc": 1, "msg": "MODULE FAILURE"}}, "uncordon", "MODULE FAILURE"),
-    "the hook after": ({"task_failures": {"redis-3": {"after": "no ticket"}}}, "after", "redis-3: no ticket"),
+    "a wait that crashed": ({"wait_for_servers": CRASHED}, {}, "wait", "MODULE FAILURE"),
+    "the check afterwards": ({"after": unfit("shop", "replica")}, {}, "postcheck", "shop: replica: none"),
+    "the cordon": ({"cordon": {"nodes": [], "error": "cordon_incomplete", "msg": "Left: a"}}, {}, "cordon", "Left: a"),
+    "lifting the cordon": ({"cordon": [{"nodes": []}, CRASHED]}, {}, "uncordon", "MODULE FAILURE"),
+    "the hook after": ({}, {"failed_stage": "after"}, "after", "redis-3: broken"),
 }
 
 
 @pytest.mark.parametrize("case", STOPPED)
 def test_stop_message_names_host_reason_and_remaining_hosts(case: str) -> None:
-    more, stage, reason = STOPPED[case]
-    found = flow(at(["redis-3"], ["redis-4"], **more))
-    assert found["stop"]["stage"] == stage
-    assert reason in found["stop"]["msg"]
-    said = found["end"]["msg"]
-    assert said.startswith("Stopped at redis-3, ")
-    assert reason in said
-    assert "Done: redis-4. Left: redis-1, redis-2, redis-3, redis-5." in said
-    assert found["end"]["state"]["done"] == ["redis-4"], "a host that failed is not done"
+    results, more, stage, reason = STOPPED[case]
+    stopped = Visit(at(["redis-3"], ["redis-4"], **copy.deepcopy(results)), **more).stopped
+    assert (stopped["stage"], stopped["msg"].startswith("Stopped at redis-3, ")) == (stage, True)
+    assert reason in stopped["msg"]
+    assert "Done: redis-4. Left: redis-1, redis-2, redis-3, redis-5." in stopped["msg"]
+    assert stopped["state"]["done"] == ["redis-4"], "a host that failed is not done"
+
+
+def test_state_file_that_was_damaged_since_the_plan_stops_the_batch_and_stays_as_it_is() -> None:
+    visit = Visit(at(["redis-3"], state="{", state_path="/a/state"))
+    assert (visit.calls, visit.stopped["msg"].endswith("The state file is /a/state.")) == ([], True)
 
 
 def test_successful_host_is_marked_done_and_maintenance_ends_only_after_all_hosts() -> None:
-    drained = {"masters": [{"name": "shop", "outcome": "switched"}, {"name": "cart", "outcome": "unchanged"}]}
-    found = flow(at(["redis-3"], ["redis-4"], drain=drained))
-    assert found["stop"] == {"stage": "", "msg": ""}
-    assert found["end"]["state"]["done"] == ["redis-4", "redis-3"]
-    assert found["end"]["state"]["ended_at"] == ""
-    last = flow(at(["redis-1"], ["redis-2", "redis-3", "redis-4", "redis-5"], drain=drained))["end"]["state"]
+    done = Visit(at(["redis-3"], ["redis-4"])).state
+    assert (done["done"], done["ended_at"]) == (["redis-4", "redis-3"], "")
+    last = Visit(at(["redis-1"], ["redis-2", "redis-3", "redis-4", "redis-5"])).state
     assert last["ended_at"] == "", "the masters have not been given back yet"
     assert end(json.dumps(last), NOW)["ended_at"] == NOW
     assert end(state(["redis-1"]), NOW)["ended_at"] == "", "hosts are left"
-
-
-def test_skipped_postcheck_does_not_stop_maintenance() -> None:
-    left_out = [{"item": "shop", "skipped": True, "changed": False}]
-    assert flow(at(["redis-3"], ["redis-4"], health=left_out))["stop"] == {"stage": "", "msg": ""}
 
 
 def test_a_task_file_that_was_not_found_is_refused() -> None:
@@ -689,41 +757,37 @@ def test_a_task_file_that_was_not_found_is_refused() -> None:
 # ---- after an interruption -----------------------------------------------------------------------------------------
 
 
-def row(name: str, outcome: str, old: int, new: int, port: int = 6379) -> dict[str, Any]:
-    places = {"old_master": f"192.0.2.{old}:{port}", "new_master": f"192.0.2.{new}:{port}"}
-    return {"name": name, "outcome": outcome, "msg": outcome, "lossless": outcome == "switched" or None, **places}
-
-
-def visit(stored: Any, run: str, **more: Any) -> dict[str, Any]:
-    return flow(at(["redis-1"], state=stored, run=run, began_at=NOW, **more))
-
-
 def test_drain_results_replace_pending_switchovers_in_state_without_duplicates() -> None:
-    begun = visit(state(["redis-3"]), "one")["begun"]
+    begun, drained, done = Visit(at(["redis-1"], ["redis-3"])).written
     assert (begun["in_hand"], [move["name"] for move in begun["pending"]]) == (["redis-1"], ["shop", "cart"])
-    drain = {"masters": [row("shop", "switched", 1, 3), row("cart", "switched", 1, 4, 6380)]}
-    drained = visit(begun, "one", drain=drain)["drained"]
     assert (len(drained["moves"]), drained["is_drained"], "pending" in drained) == (2, True, False)
-    done = visit(drained, "one", drain=drain)["end"]["state"]
     assert (done["moves"], done["done"]) == (drained["moves"], ["redis-3", "redis-1"])
     assert not {"in_hand", "is_drained"} & done.keys()
-    assert visit(begun, "one", drain={"rc": -9})["end"]["state"]["pending"] == begun["pending"], "a killed drain"
+    assert Visit(at(["redis-1"], ["redis-3"], drain={"rc": -9})).state["pending"] == begun["pending"], "a killed drain"
 
 
 def test_resumed_run_resolves_pending_switchovers_of_interrupted_run() -> None:
-    begun = visit(state(["redis-3"]), "one")["begun"]
+    begun = begin(at(["redis-1"], ["redis-3"]))
     planned = plan(asked(MIXED, state=begun, health=[unfit("shop", "no_fence")]))
     assert (planned["refusal"], planned["order"][0]) == ("", "redis-1")
     assert "user: quorum" in plan(asked(MIXED, state=begun, health=[unfit("user", "quorum")]))["refusal"]
-    assert visit(begun, "two")["finish"] == [
-        {"host": "192.0.2.1", "master_names": ["shop", "cart"], "prefer": ["192.0.2.3"]}
-    ]
     rows = [row("shop", "unchanged", 3, 3), row("cart", "refused", 1, 1, 6380)]
-    stopped = visit(begun, "two", finished=[{"masters": rows}])["end"]
-    found, refused = stopped["state"]["moves"]
+    resumed = Visit(at(["redis-1"], state=begun, run_began_s="later", drain={"masters": rows}))
+    drain = {"hosts": ["192.0.2.1"], "master_names": ["shop", "cart"], "prefer": ["192.0.2.3"]}
+    assert (resumed.calls, drain.items() <= resumed.arguments["drain"].items()) == (["drain"], True)
+    found, refused = resumed.state["moves"]
     assert (found["new_master"], found["interrupted"], found["lossless"]) == ("192.0.2.3:6379", True, False)
-    assert (stopped["stage"], refused["outcome"]) == ("drain", "refused")
-    assert [move["name"] for move in stopped["state"]["pending"]] == ["cart"], "its move may be half done"
+    assert (resumed.stopped["stage"], refused["outcome"]) == ("drain", "refused")
+    assert [move["name"] for move in resumed.state["pending"]] == ["cart"], "its move may be half done"
+
+
+def test_switchover_of_an_interrupted_run_is_finished_and_its_files_restored_even_if_a_host_is_lost() -> None:
+    visit = visit_with_files("redis-1", steps=(), state=begin(at(["redis-1"])))
+    visit.steps.note_hosts(["redis-1"], {})
+    assert [len(visit.run(step)) for step in ("copy_to_finish", "finish", "put_back")] == [2, 0, 2]
+    assert "drain" in visit.calls
+    with pytest.raises(StopError):
+        visit.run("check")
 
 
 def test_resumed_run_starts_with_interrupted_host_whose_servers_are_down() -> None:
@@ -734,7 +798,7 @@ def test_resumed_run_starts_with_interrupted_host_whose_servers_are_down() -> No
     found = plan(asked(masters, state=stored, health=[unfit("shop", "sentinels_reachable")]))
     assert found["order"] == ["redis-1", "redis-3", "redis-2"]
     assert "not finished: redis-1. The run resumes there, and repeats its tasks." in found["lines"]
-    assert visit(stored, "two", topology={"masters": masters})["step"]["is_down"]
+    assert takedown(at(["redis-1"], state=stored, topology={"masters": masters})).is_down
     assert len(connection({"sentinels": ["192.0.2.1:26379"]}, stored, HOSTS)["sentinels"]) == 3
     for other, text in (("198.51.100.1", stored), ("192.0.2.1", begun), ("192.0.2.1", "{")):
         assert connection({"sentinels": other}, text, HOSTS) == {"sentinels": other}
@@ -908,90 +972,51 @@ def test_plan_warns_about_nodes_that_would_fail_to_restart(name: str) -> None:
 
 def test_passed_deadline_blocks_next_host_but_lets_current_host_finish():
     assert "past not_after" in plan(asked(MIXED, not_after=NOW))["refusal"]
-    late = flow(at(["redis-1"], began_at=NOW, not_after=NOW))["end"]
+    late = Visit(at(["redis-1"], not_after=NOW)).stopped
     assert (late["stage"], late["done"], "visits" in late["state"]) == ("late", [], False)
-    drain = {"masters": [{"name": "shop", "outcome": "switched"}]}
-    finished = flow(at(["redis-1"], began_at=NOW, not_after="2026-10-05T02:30:00Z", now=LATER, drain=drain))["end"]
-    assert (finished["stage"], finished["done"]) == ("", ["redis-1"])
-    stored = read_record(json.dumps(finished["state"]))
-    assert ([move.name for move in stored.moves], stored.worked_on_at) == (["shop"], LATER)
+    stored = read_record(Visit(at(["redis-1"], not_after="2026-10-05T02:30:00Z")).state)
+    assert (stored.done, len(stored.moves), stored.worked_on_at) == (("redis-1",), 2, LATER)
 
 
 # ---- the steps of a batch ------------------------------------------------------------------------------------------
 
 ALL_CALLS = [
     *("topology_info", "health_check", "health_check", "store", "cordon", "drain", "store"),
-    *("wait_for_servers", "health_check", "health_check", "cordon", "store"),
+    *("wait_for_servers", "health_check", "health_check", "topology_info", "cordon", "store"),
 ]
-
-
-class Visit:
-    """Runs the steps for redis-1. The call number ``fails_at`` ends like a killed module, or like a full disk."""
-
-    def __init__(self, fails_at: int = -1, stored: Any = None, failed_stage: str = "", **options: Any) -> None:
-        self.fails_at = fails_at
-        self.calls: list[str] = []
-        self.arguments: dict[str, Any] = {}
-        limits = dict.fromkeys(("max_parallel", "max_lag_bytes", "timeout", "stall_timeout", "poll_interval"), 5)
-        options = {**limits, "rewrite_config": True, "cordon": True, "postcheck": True, "min_sentinels": 2, **options}
-        seen = at(
-            ["redis-1"], state=stored or state([]), run=str(fails_at), began_at=NOW, waivers=options.get("waivers", [])
-        )
-        steps = Steps(seen, options, {"timeout": 77}, self.module, self.store, lambda _lines: None, lambda: NOW)
-        self.stopped: dict[str, Any] = {}
-        try:
-            steps.run("finish")
-            for step, stage in (("check", "before"), ("drain", "maintenance"), ("verify", "after"), ("uncordon", "")):
-                steps.run(step)
-                seen["task_failures"] = {"redis-1": {stage: "broken"} if stage == failed_stage else {}}
-            steps.run("release")
-        except StopError:
-            steps.store = lambda _state: ""
-            self.stopped = steps.record_stop()
-        self.stored = read_record(seen["state"])
-
-    def fails(self, call: str) -> bool:
-        self.calls.append(call)
-        return len(self.calls) - 1 == self.fails_at
-
-    def store(self, _state: Any) -> str:
-        return "disk full" * self.fails("store")
-
-    def module(self, name: str, arguments: Any) -> dict[str, Any]:
-        self.arguments[name] = arguments
-        masters = [row("shop", "switched", 1, 2), row("cart", "switched", 1, 3, 6380)] if name == "drain" else MIXED
-        return {"rc": -9} if self.fails(name) else {"masters": masters, "nodes": [], "settled": True, "checks": []}
 
 
 def test_state_file_is_saved_before_and_after_drain() -> None:
     done = Visit()
-    assert (done.calls, done.stored.done, len(done.stored.moves)) == (ALL_CALLS, ("redis-1",), 2)
+    assert (done.calls, done.state["done"], len(done.state["moves"])) == (ALL_CALLS, ["redis-1"], 2)
     assert (done.arguments["drain"]["timeout"], done.arguments["wait_for_servers"]["timeout"]) == (77, 5)
     assert (done.arguments["cordon"]["state"], done.arguments["health_check"]["min_sentinels"]) == ("absent", 2)
-    assert not {"cordon", "health_check"} & set(Visit(cordon=False, postcheck=False, waivers=["takeover_users"]).calls)
+    plain = Visit(at(["redis-1"], waivers=["takeover_users"]), cordon=False, postcheck=False)
+    assert (plain.state["done"], {"cordon", "health_check"} & set(plain.calls)) == (["redis-1"], set())
 
 
 @pytest.mark.parametrize(
     ("fails_at", "stage"),
-    list(
-        enumerate(["look", "look", "look", "", "cordon", "drain", "", "wait", "postcheck", "postcheck", "uncordon", ""])
-    ),
+    [
+        *enumerate(["look", "look", "look", "", "cordon", "drain", "", "wait", "postcheck", "postcheck"]),
+        *enumerate(["uncordon", ""], 11),
+    ],
 )
 def test_host_maintenance_stops_at_first_failed_step(fails_at: int, stage: str) -> None:
     """Only the result of a drain is still stored, and a check still looks at the other master."""
-    failed = Visit(fails_at)
+    failed = Visit(fails_at=fails_at)
     assert failed.calls == ALL_CALLS[: fails_at + 1 + (fails_at in (1, 5, 8))]
-    assert (failed.stopped["stage"], failed.stopped["done"], failed.stored.done) == (stage, [], ())
+    assert (failed.stopped["stage"], failed.stopped["done"]) == (stage, [])
 
 
-@pytest.mark.parametrize(("stage", "calls"), [("before", 3), ("maintenance", 7), ("after", 10)])
+@pytest.mark.parametrize(("stage", "calls"), [("before", 3), ("maintenance", 7), ("after", 11)])
 def test_host_maintenance_stops_after_failed_hook_or_maintenance_tasks(stage: str, calls: int) -> None:
     failed = Visit(failed_stage=stage)
     assert (failed.calls, failed.stopped["stage"]) == (ALL_CALLS[:calls], stage)
 
 
 def test_resumed_host_maintenance_first_finishes_killed_drain() -> None:
-    assert Visit(stored=Visit(ALL_CALLS.index("drain")).stored.as_result()).calls == ["drain", *ALL_CALLS]
+    assert Visit(at(["redis-1"], state=begin(at(["redis-1"])), run_began_s="later")).calls == ["drain", *ALL_CALLS]
 
 
 def rewriting(*numbers: int, on: Sequence[int] = (1, 2, 3)) -> dict[str, Any]:
@@ -1003,20 +1028,13 @@ def rewriting(*numbers: int, on: Sequence[int] = (1, 2, 3)) -> dict[str, Any]:
 
 
 def wait_for_aof(
-    step: str, host: str, polls: list[dict[str, Any]], timeout: float = 60, **more: Any
+    host: str, polls: list[dict[str, Any]], timeout: float = 60, steps: Sequence[str] = ("check",), **more: Any
 ) -> tuple[list[str], dict[str, Any]]:
-    """Run a step, which must use up ``polls``. Return the nodes that it waited for, and its result if it stopped."""
-    lines: list[str] = []
-    seen = at([host], **{"topology": rewriting(), "waivers": ["takeover_users"], "began_at": NOW, **more})
-    options = {"timeout": timeout, "poll_interval": 0}
-    steps = Steps(seen, options, {}, lambda *_: polls.pop(0), lambda _state: "", lines.extend, lambda: LATER)
-    stopped = {}
-    try:
-        steps.run(step)
-    except StopError:
-        stopped = steps.record_stop()
+    """Run the steps, which must use up ``polls``. Return the nodes that they waited for, and the result of a stop."""
+    visit = Visit(at([host], topology_info=polls, **more), steps, timeout=timeout)
     assert polls == []
-    return [line.partition("file of ")[2].partition(":6379: ")[0] for line in lines if "waits" in line], stopped
+    nodes = [line.partition("file of ")[2].partition(":6379: ")[0] for line in visit.lines if "waits" in line]
+    return nodes, visit.stopped if visit.stopped["stage"] else {}
 
 
 @pytest.mark.parametrize(
@@ -1032,16 +1050,16 @@ def wait_for_aof(
 )
 def test_maintenance_waits_for_aof_rewrite_on_nodes_to_stop_or_promote(host, done, numbers, awaited) -> None:
     later = [{"failed": True}, rewriting(*numbers), rewriting(), rewriting()] if awaited else []
-    assert wait_for_aof("check", host, [rewriting(*numbers), *later], done=done) == ([awaited] if awaited else [], {})
+    assert wait_for_aof(host, [rewriting(*numbers), *later], done=done) == ([awaited] if awaited else [], {})
 
 
 def test_second_aof_rewrite_of_node_is_awaited_only_after_resync() -> None:
     in_turns = [rewriting(1), rewriting(2), rewriting(1)]
-    assert wait_for_aof("check", "redis-1", in_turns, done=["redis-2"]) == (["192.0.2.1"], {})
+    assert wait_for_aof("redis-1", in_turns, done=["redis-2"]) == (["192.0.2.1"], {})
     resyncing = rewriting(1)
     resyncing["masters"]["shop"]["nodes"][1].update(state="syncing", in_sync=False)
     polls = [rewriting(1), resyncing, rewriting(2), rewriting(), rewriting()]
-    assert wait_for_aof("check", "redis-1", polls, done=["redis-2"]) == (["192.0.2.1"], {})
+    assert wait_for_aof("redis-1", polls, done=["redis-2"]) == (["192.0.2.1"], {})
 
 
 def in_rewrite(uptime_s: int, time_s: int | None, **more: Any) -> dict[str, Any]:
@@ -1066,22 +1084,22 @@ def in_rewrite(uptime_s: int, time_s: int | None, **more: Any) -> dict[str, Any]
     ],
 )
 def test_wait_for_aof_ends_once_one_rewrite_has_succeeded(polls) -> None:
-    assert wait_for_aof("check", "redis-2", [*polls, polls[-1]]) == (["192.0.2.2"], {})
+    assert wait_for_aof("redis-2", [*polls, polls[-1]]) == (["192.0.2.2"], {})
 
 
 def test_maintenance_stops_if_aof_rewrite_outlasts_timeout_or_deadline() -> None:
-    _nodes, stopped = wait_for_aof("check", "redis-2", [rewriting(2)], timeout=0)
+    _nodes, stopped = wait_for_aof("redis-2", [rewriting(2)], timeout=0)
     assert (stopped["stage"], "rolling_timeout" in stopped["msg"]) == ("look", True)
-    _nodes, stopped = wait_for_aof("check", "redis-2", [rewriting(2), rewriting(), rewriting()], not_after=LATER)
+    _nodes, stopped = wait_for_aof("redis-2", [rewriting(2), rewriting(), rewriting()], not_after=LATER)
     assert stopped["stage"] == "late"
 
 
 def test_maintenance_waits_for_aof_rewrite_of_demoted_master_and_stops_if_repromoted() -> None:
-    drain = {"masters": [{"name": "shop", "outcome": "switched"}]}
+    steps = ("check", "drain", "wait_for_aof")
     writing, moved = rewriting(1, on=(2, 1, 3)), rewriting(on=(2, 1, 3))
-    assert wait_for_aof("wait_for_aof", "redis-2", []) == ([], {})
-    assert wait_for_aof("wait_for_aof", "redis-1", [writing, moved, moved], drain=drain) == (["192.0.2.1"], {})
-    _nodes, stopped = wait_for_aof("wait_for_aof", "redis-1", [writing, moved, rewriting()], drain=drain)
+    assert wait_for_aof("redis-2", [rewriting()], steps=steps) == ([], {})
+    assert wait_for_aof("redis-1", [rewriting(), writing, moved, moved], steps=steps) == (["192.0.2.1"], {})
+    _nodes, stopped = wait_for_aof("redis-1", [rewriting(), writing, moved, rewriting()], steps=steps)
     assert (stopped["stage"], "the master of shop moved back" in stopped["msg"]) == ("drain", True)
 
 
@@ -1107,22 +1125,22 @@ def lacks_a_user(*numbers: int, replica: str = "missing") -> list[dict[str, Any]
     ],
 )
 def test_maintenance_stops_if_all_replicas_lack_acl_user_of_master(done: list[str], takeover: Any, stops: bool) -> None:
-    said = flow(at(["redis-1"], done, takeover=takeover))["stop"]["msg"]
+    said = takedown(at(["redis-1"], done), takeover).refusal
     assert said.partition(". ")[0] == "shop would move to a node that lacks the ACL user app" * stops
 
 
 @pytest.mark.parametrize("done", [[], ["redis-2"], ["redis-2", "redis-3"]])
 @pytest.mark.parametrize(("lacks", "has"), [(2, 3), (3, 2)])
 def test_drain_targets_replica_that_has_all_acl_users_of_master(lacks: int, has: int, done: list[str]) -> None:
-    step = flow(at(["redis-1"], done, takeover=lacks_a_user(lacks)))["step"]
-    assert (step["refusal"], step["targets"]["shop"]) == ("", f"192.0.2.{has}:6379")
+    step = takedown(at(["redis-1"], done), lacks_a_user(lacks))
+    assert (step.refusal, step.targets["shop"]) == ("", f"192.0.2.{has}:6379")
 
 
 @pytest.mark.parametrize(("done", "users"), [([], "user app, user web"), (["redis-3"], "user web")])
 def test_maintenance_stops_if_each_replica_lacks_different_acl_user(done: list[str], users: str) -> None:
     takeover = lacks_a_user(2, 3)
     takeover[0]["checks"][1]["differences"] = [{"setting": "user web", "master": "on", "replica": "missing"}]
-    said = flow(at(["redis-1"], done, takeover=takeover))["stop"]["msg"]
+    said = takedown(at(["redis-1"], done), takeover).refusal
     assert said.partition(". ")[0] == f"shop would move to a node that lacks the ACL {users}"
 
 
@@ -1137,7 +1155,7 @@ def test_interrupted_switchover_offers_no_failback_to_older_version(new_master: 
     shop = master(6379, (1, 2, 3))
     for row, version in zip(shop["nodes"], ("7.0.1", "7.0.15", "8.0.2"), strict=True):
         row.update(product="redis", version=version)
-    record = read_record(json.dumps(flow(at(["redis-1"], topology={"masters": {"shop": shop}}))["begun"]))
+    record = read_record(json.dumps(begin(at(["redis-1"], topology={"masters": {"shop": shop}}))))
     found = with_results(record, record.pending, [Move("shop", "unchanged", old_master=new_master)], "", is_later=True)
     (move,) = read_record(json.dumps(found.as_result())).moves
     assert (move.interrupted, move.is_reversible) == (True, is_offered)
@@ -1243,35 +1261,30 @@ def test_resumed_restart_repeats_finished_host_whose_config_has_changed(
     assert ("redis-2: is maintained again, because its configuration has changed" in resumed["lines"]) == is_repeated
 
 
+def visit_with_files(host: str, lent: Any = None, steps: Any = ("check",), state: Any = "", **options: Any) -> Visit:
+    edits = {"hosts": ["redis-1", "redis-2"], "lent": lent}
+    return Visit(at([host], topology={"masters": with_files()}, edits=edits, state=state), steps, **options)
+
+
 def test_config_backup_and_role_update_share_one_call_without_drain_or_cordon() -> None:
-    steps = steps_with_files("redis-2")
-    steps.options = {**steps.options, "cordon": False}
-    steps.run("copy_to_drain")
-    assert [(it["action"], it["arguments"].endswith("6379'")) for it in steps.calls] == [("set_role", True)]
-    steps.run("put_back_with_role")
-    assert steps.calls == []
+    visit = visit_with_files("redis-2", cordon=False)
+    (call,) = visit.run("copy_to_drain")
+    assert (call["action"], call["arguments"].endswith("6379'")) == ("set_role", True)
+    assert visit.run("put_back_with_role") == ()
 
 
 @pytest.mark.parametrize("is_lent", [False, True])
 def test_without_rewrite_config_only_a_read_only_file_gets_a_role_for_the_restart(is_lent: bool) -> None:
-    steps = steps_with_files("redis-2")
-    steps.options = {"cordon": False, "rewrite_config": False}
-    steps.seen["edits"]["lent"] = {"redis-2": ["/etc/my redis.conf"]} if is_lent else {}
-    steps.run("copy_to_drain")
-    assert ([it["arguments"].endswith("6379'") for it in steps.calls], steps.has_cleanup()) == ([is_lent], is_lent)
+    lent = {"redis-2": ["/etc/my redis.conf"]} if is_lent else {}
+    visit = visit_with_files("redis-2", lent, cordon=False, rewrite_config=False)
+    (call,) = visit.run("copy_to_drain")
+    assert (call["arguments"].endswith("6379'"), visit.steps.has_cleanup()) == (is_lent, is_lent)
 
 
 def test_headline_warns_of_node_that_restarted_as_second_master() -> None:
-    wait = {"settled": True, "second_masters": ["192.0.2.1:6379"]}
-    state = flow(at(["redis-1"], wait=wait, began_at=NOW))["end"]["state"]
+    state = Visit(at(["redis-1"], wait_for_servers={"settled": True, "second_masters": ["192.0.2.1:6379"]})).state
     headline = judge(read_window({"role": "rolling", "state": state})).headline
     assert headline.startswith("192.0.2.1:6379 came back as a second master, and any writes that clients sent there")
-
-
-def steps_with_files(batch: str, topology: Any = None) -> Steps:
-    seen = at([batch], topology={"masters": with_files()}, edits={"hosts": ["redis-1", "redis-2"]})
-    options = {"rewrite_config": True, "cordon": True}
-    return Steps(seen, options, {}, lambda *_: topology or seen["topology"], lambda _state: "", print, lambda: NOW)
 
 
 @pytest.mark.parametrize(
@@ -1284,30 +1297,28 @@ def steps_with_files(batch: str, topology: Any = None) -> Steps:
     ],
 )
 def test_config_files_are_backed_up_and_restored_around_config_rewrite(batch: str, step: str, hosts: list[str]) -> None:
-    steps = steps_with_files(batch)
-    steps.run(step)
-    assert [(call["action"], call["host"]) for call in steps.calls] == [("copy", host) for host in hosts]
-    steps.run("put_back_with_role")
-    assert [(call["action"], call["host"]) for call in steps.calls] == [("put_back", host) for host in hosts]
-    assert [call["host"] for call in steps.calls if call["arguments"].endswith("'::1 6379'")] == [batch] * bool(hosts)
+    visit = visit_with_files(batch)
+    assert [(call["action"], call["host"]) for call in visit.run(step)] == [("copy", host) for host in hosts]
+    calls = visit.run("put_back_with_role")
+    assert [(call["action"], call["host"]) for call in calls] == [("put_back", host) for host in hosts]
+    assert [call["host"] for call in calls if call["arguments"].endswith("'::1 6379'")] == [batch]
 
 
 def test_first_host_finishes_an_interrupted_run_only_if_that_has_left_a_copy_or_a_switchover() -> None:
-    killed = Visit(ALL_CALLS.index("drain")).stored.as_result()
+    killed = begin(at(["redis-1"]))
     assert plan(asked(MIXED))["interrupted"] == []
     assert plan(asked(MIXED, answers=[answer("redis-2", "copied /a\nkept 1 /a")]))["interrupted"] == ["redis-3"]
     assert plan(asked(MIXED, state=killed))["interrupted"] == ["redis-1"]
 
 
 def test_failed_config_file_backup_stops_batch() -> None:
-    steps = steps_with_files("redis-1")
+    steps = visit_with_files("redis-1").steps
     steps.receive([answer("redis-1", "written /a")])
     with pytest.raises(StopError):
         steps.receive([answer("redis-2", "written /a", rc=1, stderr="cp: No space left on device\n")])
     said = "Stopped at redis-1, while preserving pending edits of configuration files: redis-2: cp: No space left on device. "
     assert steps.record_stop()["msg"].startswith(said)
-    with pytest.raises(StopError, match="no Sentinel"):
-        steps_with_files("redis-1", {"msg": "no Sentinel"}).run("copy_to_drain")
+    assert visit_with_files("redis-2", steps=("check", "copy_to_drain"), fails_at=1).stopped["stage"] == "edits"
 
 
 def test_a_failed_precheck_shows_each_remedy_once() -> None:

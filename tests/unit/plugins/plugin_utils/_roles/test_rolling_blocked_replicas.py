@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.health import Health
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling import blocked_replicas
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.order import MasterGroup, Node
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.groups import MasterGroup, Node
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import Record
 
 NODES = tuple(Node(f"{host}:1", host, True, 100, False, "", 0, "") for host in "abc")

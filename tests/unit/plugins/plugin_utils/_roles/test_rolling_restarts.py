@@ -9,14 +9,12 @@ import itertools
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import Move, completed
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.flow import flow
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.plan import plan
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.restart import restart_unit
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import read_record
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.steps import Steps, StopError
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.moves import master_lines
-from unit.plugins.plugin_utils._roles.test_rolling import NOW, answer, asked, at, master, row, with_files
+from unit.plugins.plugin_utils._roles.test_rolling import Visit, answer, asked, at, begin, master, row, with_files
 
 NODE, SENTINEL = "192.0.2.2:6379", "192.0.2.2:26379"
 OLD = ("first", "7.0.15", "a")
@@ -32,11 +30,12 @@ def topology(node=OLD, sentinel=OLD):
 
 def begun(before, state=None):
     state = state or plan(asked(before["masters"], wanted="redis-2"))["state"]
-    return flow(at(["redis-2"], topology=before, state=state))["begun"]
+    return begin(at(["redis-2"], topology=before, state=state))
 
 
 def ended(state, after, **more):
-    return flow(at(["redis-2"], topology=after, maintained=after, state=state, **more))["end"]
+    visit = Visit(at(["redis-2"], topology=after, state=state, drain={"masters": []}), **more)
+    return {**visit.stopped, "state": visit.state}
 
 
 def headline(state):
@@ -104,16 +103,13 @@ def test_summary_vouches_only_for_the_switchovers_if_a_node_may_restart_as_a_mas
 def test_switchover_that_was_shown_stays_recorded_if_its_drain_is_killed():
     shown, stored = {**row("shop", "switched", 1, 2), "lossless": True}, []
 
-    def killed_drain(_name, _arguments):
-        stored.append(steps.with_shown_move(shown))
-        return {"rc": -9}
+    class Killed(Visit):
+        def module(self, name, arguments):
+            stored.extend([self.steps.with_shown_move(shown)] if name == "drain" else [])
+            return super().module(name, arguments)
 
-    options = {"cordon": False, "max_parallel": 1, "rewrite_config": True}
-    seen = at(["redis-1"], run="this", began_at=NOW)
-    steps = Steps(seen, options, {}, killed_drain, lambda _state: "", print, lambda: NOW)
-    with pytest.raises(StopError):
-        steps.run("drain")
-    for record in map(read_record, (stored[0], steps.record_stop()["state"])):
+    stopped = Killed(at(["redis-1"], drain={"rc": -9})).stopped
+    for record in map(read_record, (stored[0], stopped["state"])):
         assert [(move.name, move.lossless) for move in record.moves] == [("shop", True)]
         assert ([move.name for move in record.pending], record.is_drained) == (["cart"], False)
 

@@ -1,0 +1,157 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The hosts that go down together next: whether they may, which masters must leave, and what to wait for.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+
+from ..._common.host_match import host_part
+from ..._common.results import Result
+from ..._records.health import Health, MasterView
+from ..._records.move import Move, intent
+from ..._records.parser import Names
+from .blocked_replicas import read_blockers
+from .edits import Edits
+from .groups import MasterGroup, cordoned_hosts, read_groups, with_stopped_sentinels
+from .order import expected, shared_machine_obstacles, targets
+from .servers import Outcome, before, servers_on
+from .state_file import Record
+from .takedown import takedown_refusal
+
+USERS = "takeover_users"
+
+
+@dataclass(frozen=True)
+class Batch:
+    """The hosts that are taken down together, as ``__rolling_batch`` in the role's vars/main.yml describes them.
+
+    Attributes:
+        addresses: Inventory host -> its addresses.
+        shared: Inventory host -> its ``ansible_host``, if that is the address of another host.
+        run_began_s: When the whole run began, which identifies it.
+        disabled: Host -> the units of its servers that do not start at boot.
+    """
+
+    hosts: tuple[str, ...]
+    addresses: Mapping[str, tuple[str, ...]]
+    shared: Mapping[str, tuple[str, ...]]
+    min_replicas: int
+    min_sentinels: int
+    waivers: Names
+    state_path: str
+    run_began_s: str
+    began_at: str
+    not_after: str
+    edits: Edits
+    disabled: Mapping[str, tuple[str, ...]]
+
+    @property
+    def attempt_id(self) -> str:
+        return f"{self.run_began_s} {','.join(self.hosts)}"
+
+    def groups(self, masters: Mapping[str, MasterView], record: Record) -> list[MasterGroup]:
+        """Return the ``masters`` of topology_info with the inventory host of each server."""
+        return read_groups(masters, self.addresses, record.hosts, self.shared, record.maintenance)
+
+
+@dataclass(frozen=True)
+class Takedown:
+    """The plan for one batch.
+
+    Attributes:
+        refusal: Why it is not safe to take the hosts down; empty if it is.
+        leave: The addresses of the nodes on these hosts. ``avoid`` also has those of the nodes that may be on them.
+        obstacles: Why that leaves a master nowhere to go.
+        moves: The switchovers to make. ``targets`` has the replica to promote, for each master that has a preferred one.
+        touched: The masters with a node on these hosts. One that has only Sentinels there needs no check.
+        expected: The option of wait_for_servers.
+        servers: The servers of the state file, with those of these hosts as they run before their maintenance.
+        is_down: Whether an earlier run has drained these hosts and stopped their servers.
+        has_cordon: Whether a node on these hosts is cordoned already.
+    """
+
+    refusal: str = ""
+    leave: tuple[str, ...] = ()
+    avoid: tuple[str, ...] = ()
+    obstacles: tuple[str, ...] = ()
+    moves: tuple[Move, ...] = ()
+    targets: Mapping[str, str] = field(default_factory=dict)
+    touched: tuple[str, ...] = ()
+    expected: Result = field(default_factory=dict)
+    servers: tuple[Outcome, ...] = ()
+    is_down: bool = False
+    has_cordon: bool = False
+
+
+def plan_takedown(
+    batch: Batch, record: Record, masters: Mapping[str, MasterView], prechecks: Sequence[Health] = ()
+) -> Takedown:
+    """Plan the maintenance of a batch. ``prechecks`` has the checks of the masters that must leave, in their order."""
+    hosts, groups = batch.hosts, batch.groups(masters, record)
+    leaving = [group for group in groups if group.master_on(hosts)]
+    unfit = {node for it in prechecks for node, _user in _lacking_users(it)}
+    unfit |= {blocker.address for blocker in read_blockers(prechecks, batch.waivers)}
+    chosen = targets(groups, hosts, record.done, unfit)
+    moves = (
+        intent(it.name, it.master, batch.began_at, chosen.get(it.name, ""), masters[it.name].server_versions)
+        for it in leaving
+    )
+    obstacle = takedown_refusal(with_stopped_sentinels(groups, record.in_hand), hosts, batch.min_replicas)
+    return Takedown(
+        refusal=obstacle or _users_left_behind(hosts, leaving, prechecks, chosen),
+        leave=tuple(sorted({host_part(node.address) for group in groups for node in group.on(hosts)})),
+        avoid=tuple(sorted({host_part(node.address) for group in groups for node in group.possibly_on(hosts)})),
+        obstacles=tuple(shared_machine_obstacles(groups, hosts)),
+        moves=tuple(move.with_run_id(batch.attempt_id) for move in moves),
+        targets=chosen,
+        touched=tuple(group.name for group in groups if group.possibly_on(hosts)),
+        expected=expected(groups, hosts, batch.min_sentinels),
+        servers=before(record.servers, servers_on(groups, hosts), record.in_hand),
+        is_down=record.is_drained and not leaving and any(group.is_down_on(hosts) for group in groups),
+        has_cordon=bool(cordoned_hosts(groups, hosts)),
+    )
+
+
+def _lacking_users(health: Health) -> list[tuple[str, str]]:
+    """Return (replica address, ACL user) for each enabled user of the master that a replica lacks."""
+    return [
+        (server, row["setting"])
+        for check in health.checks
+        for server in check.servers
+        for row in check.differences
+        if (check.name, row["master"], row["replica"]) == (USERS, "on", "missing")
+    ]
+
+
+def _users_left_behind(
+    hosts: Sequence[str], leaving: Sequence[MasterGroup], prechecks: Sequence[Health], chosen: Mapping[str, str]
+) -> str:
+    """Return an error if a master would move to a replica that lacks one of its ACL users; otherwise empty.
+
+    For example, a user was created with ACL SETUSER and never saved. The replicas lost it when they restarted, so
+    restarting the master would drop the last copy. The switchover itself refuses only while that user is connected.
+
+    ``leaving`` has the masters that must move, and ``chosen`` maps their names to the replicas to promote.
+    """
+    for group, health in zip(leaving, prechecks):
+        if "checks" not in health.raw:
+            return health.reason
+        lacking = _lacking_users(health)
+        others = [it.address for it in group.candidates(hosts)]
+        heirs = [chosen[group.name]] if group.name in chosen else others
+        # Without a target, the move may choose any of the others.
+        if lacking and set(heirs) <= {node for node, _user in lacking}:
+            lost = sorted({user for node, user in lacking if node in heirs or not heirs})
+            return (
+                f"{group.name} would move to a node that lacks the ACL {', '.join(lost)}. One possible cause is a "
+                "restart, which drops a user that was never saved. Create the user on every node as ACL LIST shows "
+                f"it on {group.master}. Then send ACL SAVE to all nodes, or without an aclfile add it to their "
+                f"configuration files. To go on without the user, add {USERS} to waivers."
+            )
+    return ""
