@@ -18,7 +18,7 @@ from ansible import constants
 from ..module_utils._input.times import in_utc
 from ..plugin_utils._action.own_host import OwnHostAction
 from ..plugin_utils._common.results import Result
-from ..plugin_utils._records.parser import parse
+from ..plugin_utils._records.parser import parse, require_keys
 from ..plugin_utils._roles.rolling.batch import Batch
 from ..plugin_utils._roles.rolling.steps import Progress, Steps, StopError
 
@@ -57,10 +57,8 @@ class ActionModule(OwnHostAction):
         kept = json.loads(path.read_text("utf-8")) if path.exists() else {}
         progress = parse(Progress, kept.get("progress"))
         if self.variables["inventory_hostname"] not in progress.batch.hosts:
-            progress, kept = (
-                Progress(parse(Batch, self.value_of("__rolling_batch")), self.value_of("__rolling_state")),
-                {},
-            )
+            batch = parse(Batch, require_keys(self.value_of("__rolling_batch"), Batch.__annotations__))
+            progress, kept = Progress(batch, self.value_of("__rolling_state")), {}
         results = kept.get("results", {})
         if wanted[0] not in results:
             results[wanted[0]] = self._run_steps(wanted, progress)

@@ -36,6 +36,7 @@ DOCUMENTATION:
         - drill
         - failover
         - fleet
+        - fleet_unfinished
         - hook_cause
         - move_back
         - move_back_drained

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from functools import partial
 from typing import Any, Callable
 
@@ -17,7 +18,7 @@ from ..plugin_utils._common.dns import look_up
 from ..plugin_utils._common.host_match import host_addresses
 from ..plugin_utils._common.results import Result, is_deferred
 from ..plugin_utils._common.text import listed
-from ..plugin_utils._records.parser import parse
+from ..plugin_utils._records.parser import parse, require_keys
 from ..plugin_utils._records.switchover import Drain, Switchover
 from ..plugin_utils._report.main import report as make_report
 from ..plugin_utils._roles import (
@@ -35,6 +36,7 @@ from ..plugin_utils._roles import (
     window,
 )
 from ..plugin_utils._roles.failover import flow as failover
+from ..plugin_utils._roles.failover.results import TaskResults
 from ..plugin_utils._roles.history import table
 from ..plugin_utils._roles.history_file import read_text
 from ..plugin_utils._roles.rolling import look, moves, plan, state_file, steps
@@ -52,6 +54,7 @@ DECISIONS: dict[str, Callable[..., dict[str, Any]]] = {
     "drill": partial(drill.flow, look_up=look_up),
     "failover": failover.flow,
     "fleet": fleet.fleet_entry,
+    "fleet_unfinished": fleet.unfinished_entry,
     "hook_cause": window.hook_cause,
     "move_back": partial(move_back.plan_failback, look_up=look_up),
     "move_back_drained": move_back.with_failures_marked,
@@ -69,6 +72,27 @@ DECISIONS: dict[str, Callable[..., dict[str, Any]]] = {
     "rolling_plan": partial(plan.plan, look_up=look_up),
     "status": status.artifact,
 }
+INPUT_KEYS: dict[str, Collection[str]] = {
+    "drill": drill.DrillRun.__annotations__,
+    "failover": TaskResults.__annotations__,
+    "fleet": fleet.DeploymentRun.__annotations__,
+    "move_back": ("targets", "hosts", "inventory", "state", "state_path", "masters"),
+    "recover": ("options", "check_mode", "may_wait", "is_job", "status", "plans", "runs", "failure"),
+    "replace_host": (
+        "plan",
+        "finished",
+        "attached",
+        "compared",
+        "drained",
+        "detached",
+        "forgotten",
+        "failure",
+        "task_file",
+    ),
+    "rolling_give_back": moves.Failback.__annotations__,
+    "rolling_plan": plan.PlanInput.__annotations__,
+}
+"""The decisions whose input is a dictionary in a role's vars/main.yml, and the keys that it must have."""
 
 
 def decide(results: Any, role: str, *arguments: Any) -> dict[str, Any]:
@@ -76,7 +100,7 @@ def decide(results: Any, role: str, *arguments: Any) -> dict[str, Any]:
 
     ``role`` selects the function in ``DECISIONS``, which also receives any further ``arguments``.
     """
-    return DECISIONS[role](results, *arguments)
+    return DECISIONS[role](require_keys(results, INPUT_KEYS[role]) if role in INPUT_KEYS else results, *arguments)
 
 
 def find_task_files(options: Result, role: str, search_path: list[str]) -> dict[str, Any]:

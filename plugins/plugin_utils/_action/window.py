@@ -28,10 +28,11 @@ from .._common.results import Result
 from .._guard.resolver import resolver_of
 from .._guard.variables import Variables, evaluate
 from .._records.move import Move, read_move
+from .._records.parser import require_keys
 from .._roles import history_file
 from .._roles.commands import Invocation, failback, failback_answers, resume
 from .._roles.history import Author, record
-from .._roles.window import judge, labelled, read_window, verdict_lines
+from .._roles.window import OPTIONAL_KEYS, judge, labelled, read_window, verdict_lines
 from .invocation import InvocationReader, failback_options, render_or_warn
 from .terminal import Terminal
 
@@ -64,7 +65,7 @@ class WindowAction(ActionBase):
     @functools.cached_property
     def description(self) -> Result:
         """The option ``window``, in which the role describes its run."""
-        return dict(self._task.args["window"])
+        return dict(require_keys(self._task.args["window"], ("role", "guard"), OPTIONAL_KEYS))
 
     @property
     def guard(self) -> Result:

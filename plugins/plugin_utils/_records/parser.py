@@ -6,7 +6,7 @@
 Each field takes the key of its name, and its annotation says how the value is read.
 
 Results come from killed modules, stored files and users' variables. So a value that is missing or of another type
-becomes empty, never an error.
+becomes empty, never an error. What our own YAML writes goes through :func:`require_keys` first.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -17,7 +17,7 @@ import functools
 import math
 import re
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import Any, Callable, TypeVar
 
 from .._common.results import Result, unless_skipped
@@ -53,6 +53,15 @@ def parse(kind: type[_DataclassT], result: object, sanitize: _TextSanitizer = st
         if name not in known
     }
     return kind(**values, **known)
+
+
+def require_keys(given: Result, needed: Collection[str], optional: Collection[str] = ()) -> Result:
+    """Return a dictionary that one of our own roles has written. Raise ``ValueError`` if it has other keys than these."""
+    faults = [f"lacks the key {key}" for key in needed if key not in given]
+    faults += [f"has the unknown key {key}" for key in given if key not in needed and key not in optional]
+    if faults:
+        raise ValueError(f"This is a bug in redis_ha.sentinel: a dictionary of the role {' and '.join(faults)}.")
+    return given
 
 
 def parse_lines(kind: type[_DataclassT], output: str) -> _DataclassT:

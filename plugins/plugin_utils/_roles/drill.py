@@ -10,7 +10,7 @@ redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ...module_utils._input.secrets import Mask
@@ -73,6 +73,7 @@ class DrillRun:
     back: Switchover
     failed: bool
     cause: TaskResult
+    secrets: object = field(repr=False)
 
     @property
     def old_master(self) -> str:

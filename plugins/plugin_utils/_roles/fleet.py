@@ -52,6 +52,15 @@ def fleet_entry(results: Mapping[str, Any]) -> dict[str, Any]:
     return {"entry": entry(results), "handed_on_as": artifact_name(str(results["deployment"]))}
 
 
+def unfinished_entry(deployment: str, role: str) -> dict[str, Any]:
+    """Return the placeholder for a deployment without a result. It stays if a hook's host becomes unreachable."""
+    failure = (
+        "The run has begun, but left no result. It may still be running or have been interrupted, or a host that your "
+        "own tasks use may have become unreachable. Check where the masters are before you run again."
+    )
+    return fleet_entry({"deployment": deployment, "role": role, "failure": failure})
+
+
 def entry(results: Result) -> dict[str, Any]:
     """Return one deployment's summary: its failure, a row for each master, and the path of its report.
 

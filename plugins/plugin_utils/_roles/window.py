@@ -24,6 +24,13 @@ from .rolling.servers import Outcome
 
 TOUCHED = ("done", "stopped")
 NO_MESSAGE = "The task failed without a message."
+OPTIONAL_KEYS = (
+    *("title", "task_files", "hook_warnings", "plan", "only_plans", "planned_loss", "results", "topology", "failure"),
+    *("summary", "postscript", "notes", "steps", "changed", "has_plan", "is_unfinished", "is_one_way", "artifact"),
+    *("lines", "has_shown_masters", "result", "before", "after", "drill", "checks", "shown_notes", "skips_report"),
+    *("state", "stores_state", "can_resume", "is_late"),
+)
+"""What a role may say of its run, besides ``role`` and ``guard``."""
 
 
 @dataclass(frozen=True)

@@ -22,16 +22,7 @@ __fleet_remedy: "{{ fleet_result.masters | map(attribute='remedy') | select | un
 __fleet_is_refused: >-
   {{ __fleet_remedy | length > 0 and (__fleet_failure.msg | default('')).endswith(__fleet_remedy)
      and fleet_result.masters | map(attribute='outcome') is subset(['refused', 'not_fit']) }}
-# A placeholder until the deployment has a result. It stays if a hook's host is unreachable, because then no further
-# task runs, not even a rescue.
-__fleet_begun:
-  deployment: "{{ inventory_hostname }}"
-  role: "{{ __fleet_options.role }}"
-  failure: >-
-    The run has begun, but left no result. It may still be running or have been interrupted,
-    or a host that your own tasks use may have become unreachable.
-    Check where the masters are before you run again.
-__fleet_unfinished: "{{ __fleet_begun | redis_ha.sentinel.decide('fleet') }}"
+__fleet_unfinished: "{{ inventory_hostname | redis_ha.sentinel.decide('fleet_unfinished', __fleet_options.role) }}"
 __fleet_entries: "{{ ansible_play_hosts_all | map('extract', hostvars) | map(attribute='fleet_result', default={}) }}"
 # The first host of the batch chooses the role for all. That must not cause a switchover in a deployment that only asked
 # for a check.

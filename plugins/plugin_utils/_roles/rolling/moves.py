@@ -10,18 +10,18 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
-from dataclasses import replace
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
 from typing import Any
 
 from ....module_utils._model.notes import DIFFERS
 from ..._common.host_match import host_part
 from ..._common.results import Result
-from ..._records.health import Topology
+from ..._records.health import MasterView
 from ..._records.move import Move, completed, intent, read_moves
 from ..._records.parser import parse
 from ..window import concerned
-from .edits import Answer, calls, failures
+from .edits import Answer, Edits, calls, failures
 from .groups import read_groups
 from .state_file import Record, read_record
 
@@ -82,40 +82,48 @@ def _with_dated_notes(move: Move) -> Move:
     return replace(move, notes=tuple(dated))
 
 
-def give_back(seen: Result) -> dict[str, Any]:
-    """Compute the variables for the failback that ends a rolling maintenance.
+@dataclass(frozen=True)
+class Failback:
+    """The input of :func:`give_back`. A result is empty until its task has run.
 
-    The role ``move_back`` makes those switchovers and adds them to the history file. A script on the hosts backs
-    up and restores redis.conf around them, so that CONFIG REWRITE erases no edits.
+    Attributes:
+        state: The text of the state file.
+        finished: The drains that have finished the moves of an interrupted run.
+        moved: The result of the role move_back.
+        answers: The results of the last calls of the script that keeps pending edits.
+    """
 
-    Args:
-        seen: ``state`` (the text of the state file), ``now``, ``masters`` (of topology_info), and as soon as they exist
-            the results ``finished`` and ``moved``. For pending edits: ``hosts``, ``shared``, ``edits`` of the plan,
-            and the ``answers`` to the last calls.
+    state: object
+    now: str
+    masters: Mapping[str, MasterView]
+    hosts: Mapping[str, tuple[str, ...]]
+    shared: Mapping[str, tuple[str, ...]]
+    edits: Edits
+    finished: Result
+    moved: Result
+    answers: tuple[Answer, ...]
+
+
+def give_back(results: Result) -> dict[str, Any]:
+    """Compute the variables for the failback that ends a rolling maintenance, which the role ``move_back`` makes.
 
     Returns:
         ``finish``: the drains for an interrupted run. ``begun`` and ``ended``: the state before and after the moves.
-        ``copy`` and ``put_back``: the calls of that script. ``failure``: why the last of them have failed.
+        ``copy`` and ``put_back``: the calls that keep pending edits. ``failure``: why the last of them have failed.
     """
-    record = read_record(seen.get("state"))
-    places = {name: str(view.get("master") or "") for name, view in seen["masters"].items()}
+    seen = parse(Failback, results)
+    record, places = read_record(seen.state), {name: view.master for name, view in seen.masters.items()}
     # The role move_back finishes the move of a master that is still reported at its old place.
     gone = [move for move in record.pending if places.get(move.name) != move.old_master]
-    finished = read_moves((seen.get("finished") or {}).get("results") or ())
+    finished, moved = (read_moves(it.get("results") or ()) for it in (seen.finished, seen.moved))
     before = with_results(record, gone, finished, "", is_later=True)
     places.update({move.name: move.new_master for move in finished if move.moved})
-    away = [name for name, home in record.masters.items() if places.get(name) not in (None, "", home)]
-    views = parse(Topology, seen).masters
-    intents = [
-        intent(name, places[name], str(seen["now"]), record.masters[name], views[name].server_versions) for name in away
-    ]
-    moved = read_moves((seen.get("moved") or {}).get("results") or ())
-    hosts = (seen.get("edits") or {}).get("hosts") or ()
-    groups = read_groups(views, seen.get("hosts") or {}, record.hosts, seen.get("shared"))
-    nodes = [node for group in groups for node in group.nodes]
+    away = {name: home for name, home in record.masters.items() if places.get(name) not in (None, "", home)}
+    intents = [intent(it, places[it], seen.now, home, seen.masters[it].server_versions) for it, home in away.items()]
+    nodes = [node for group in read_groups(seen.masters, seen.hosts, record.hosts, seen.shared) for node in group.nodes]
     return {
-        **{action: calls(action, nodes, hosts) for action in ("copy", "put_back")},
-        "failure": failures(parse(Answer, answer) for answer in seen.get("answers") or ()),
+        **{action: calls(action, nodes, seen.edits.hosts) for action in ("copy", "put_back")},
+        "failure": failures(seen.answers),
         "finish": finishing_drains(gone),
         "begun": replace(before, pending=(*(move for move in before.pending if move in gone), *intents)).as_result(),
         "ended": with_results(record, record.pending, moved, "", is_later=False).as_result(),

@@ -1,0 +1,105 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What the roles' YAML and scripts hand to Python has the names that Python reads. A typing mistake would turn a rule off."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+import yaml
+from ansible_collections.redis_ha.sentinel.plugins.filter.main import INPUT_KEYS, decide
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling import edits, look, restart
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.batch import Batch
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.steps import ALWAYS, Steps
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import OPTIONAL_KEYS
+
+from lab.checkout import CHECKOUT
+
+ROLES = CHECKOUT / "roles"
+ROLLING_TASKS = "".join(path.read_text() for path in ROLES.glob("rolling/tasks/*.yml"))
+LOOKS = {"looks", "answers"}
+RUN = "role guard title plan"
+WINDOWS = {
+    "cordon/approve __window": "role guard plan",
+    "cordon/main __cordon_window": f"{RUN} failure summary notes changed has_plan artifact",
+    "drain/main __drain_run": RUN,
+    "drain/main __drain_window": "results failure postscript has_shown_masters artifact",
+    "drill/main __drill_run": "role guard title",
+    "failover/main __failover_run": "role guard task_files hook_warnings",
+    "forget/approve __window": "role guard plan",
+    "forget/main __forget_window": f"{RUN} failure summary notes changed has_plan artifact",
+    "move_back/main __move_back_run": RUN,
+    "move_back/main __move_back_window": "results topology failure has_shown_masters artifact",
+    "recover/main __recover_run": f"{RUN} only_plans",
+    "replace_host/main __replace_host_run": RUN,
+    "replace_host/steps __replace_host_so_far": "summary can_resume",
+    "rolling/end __rolling_window": "state summary stores_state failure artifact",
+    "rolling/host __rolling_window": "state failure artifact can_resume is_late",
+    "rolling/main __rolling_run": f"{RUN} notes",
+}
+"""The parts of the option `window`. Nearly all its keys are optional, so only this list shows that one was dropped."""
+KEYS = {
+    **{place: keys.split() for place, keys in WINDOWS.items()},
+    **{f"{it}/main __{it}_seen": INPUT_KEYS[it] for it in ("drill", "failover", "fleet", "move_back", "recover")},
+    "replace_host/main __replace_host_results": INPUT_KEYS["replace_host"],
+    "rolling/main __rolling_asked": set(INPUT_KEYS["rolling_plan"]) - LOOKS,
+    "rolling/main __rolling_looks": LOOKS,
+    "rolling/main __rolling_seen_at_the_end": INPUT_KEYS["rolling_give_back"],
+    "rolling/main __rolling_batch": Batch.__annotations__,
+    "rolling/main __rolling_start": ["name", "planner", "options", "began_s"],
+    "rolling/main __rolling_edit_names": re.findall(r"__rolling_action: (\w+)", ROLLING_TASKS),
+    "recover/main __recover_run.plan": ["planned"],
+    "replace_host/main __replace_host_results.task_file": ["notes"],
+    "drill/run value": ["cause"],
+    "failover/end value": ["cause", "task", "hook"],
+    "failover/run value": ["cause", "task"],
+    "window/together value": ["cause", "task"],
+}
+
+
+def dictionaries(found, outer=""):
+    """Yield the name and the keys of each dictionary that is in a private variable, or is kept by the action `keep`."""
+    for key, value in found.items() if isinstance(found, dict) else enumerate(found if isinstance(found, list) else ()):
+        is_ours = isinstance(value, dict) and value and (outer or key == "value" or str(key).startswith("__"))
+        if is_ours:
+            yield f"{outer}{key}", set(value)
+        yield from dictionaries(value, f"{outer}{key}." if is_ours else "")
+
+
+def test_every_dictionary_of_a_role_has_the_keys_that_python_reads():
+    found = {
+        f"{path.parts[-3]}/{path.stem.removeprefix('redis_ha_')} {name}": keys
+        for path in (*ROLES.glob("*/vars/*.yml"), *ROLES.glob("*/tasks/*.yml"))
+        for name, keys in dictionaries(yaml.safe_load(path.read_text()))
+    }
+    assert found == {place: set(keys) for place, keys in KEYS.items()}
+
+
+def test_roles_describe_their_window_only_with_known_keys():
+    tasks = "".join(path.read_text() for path in ROLES.glob("*/tasks/*.yml"))
+    inline = re.findall(r"window: .*? \| combine\(.*?{'(\w+)'", tasks)
+    assert inline
+    assert {*inline, *" ".join(WINDOWS.values()).split()} <= {"role", "guard", *OPTIONAL_KEYS}
+
+
+def test_run_with_a_misspelt_key_fails_and_names_it():
+    given = {key.replace("not_after", "not_aftr"): "" for key in INPUT_KEYS["rolling_plan"]}
+    with pytest.raises(ValueError, match="lacks the key not_after and has the unknown key not_aftr"):
+        decide(given, "rolling_plan")
+
+
+def test_rolling_role_names_every_step_and_no_other():
+    named = set(", ".join(re.findall(r"steps: \[(.*)\]", ROLLING_TASKS)).split(", "))
+    steps = {name.removeprefix("step_") for name in dir(Steps) if name.startswith("step_")}
+    assert (named - {"look", "restart", "stop"}, set(ALWAYS) - steps) == (steps, set())
+
+
+@pytest.mark.parametrize(
+    ("script", "kind", "others"),
+    [("look", look.Facts, set()), ("restart", restart.Standing, set()), ("pending_edits", edits.Files, {"written"})],
+)
+def test_each_word_that_a_script_prints_has_a_field(script, kind, others):
+    text = (ROLES / f"rolling/files/redis_ha_{script}.sh").read_text()
+    assert set(re.findall(r"""(?:echo "|printf ')([a-z_]+)[ "]""", text)) == {*kind.__annotations__, *others}
