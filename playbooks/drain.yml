@@ -54,6 +54,7 @@
 - name: Move every master away from some hosts
   hosts: "{{ query('redis_ha.sentinel.play_hosts') }}"
   gather_facts: false
+  strategy: ansible.builtin.linear
   vars: *variables
   vars_files: "{{ lookup('redis_ha.sentinel.play_vars') }}"
   tasks:

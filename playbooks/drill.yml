@@ -53,6 +53,7 @@
 - name: Test the automatic failover of a deployment that may be disrupted
   hosts: "{{ query('redis_ha.sentinel.play_hosts') }}"
   gather_facts: false
+  strategy: ansible.builtin.linear
   vars: *variables
   vars_files: "{{ lookup('redis_ha.sentinel.play_vars') }}"
   tasks:

@@ -23,6 +23,7 @@
 - name: Write one report on many deployments
   hosts: "{{ query('redis_ha.sentinel.play_hosts') }}"
   gather_facts: false
+  strategy: ansible.builtin.linear
   vars: *variables
   tasks:
     - name: Check the variables

@@ -56,6 +56,7 @@
 - name: Show the history of moves
   hosts: "{{ query('redis_ha.sentinel.play_hosts') }}"
   gather_facts: false
+  strategy: ansible.builtin.linear
   vars: *variables
   tasks:
     - name: Check the variables

@@ -51,6 +51,7 @@
 - name: Move every master back to where it was
   hosts: "{{ query('redis_ha.sentinel.play_hosts') }}"
   gather_facts: false
+  strategy: ansible.builtin.linear
   vars: *variables
   vars_files: "{{ lookup('redis_ha.sentinel.play_vars') }}"
   tasks:

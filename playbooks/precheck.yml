@@ -49,6 +49,7 @@
 - name: Check whether a master can be moved
   hosts: "{{ query('redis_ha.sentinel.play_hosts') }}"
   gather_facts: false
+  strategy: ansible.builtin.linear
   vars: *variables
   vars_files: "{{ lookup('redis_ha.sentinel.play_vars') }}"
   tasks:

@@ -50,6 +50,7 @@
 - name: Replace a host
   hosts: "{{ query('redis_ha.sentinel.play_hosts') }}"
   gather_facts: false
+  strategy: ansible.builtin.linear
   vars: *variables
   vars_files: "{{ lookup('redis_ha.sentinel.play_vars') }}"
   tasks:

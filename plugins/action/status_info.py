@@ -38,6 +38,10 @@ class ActionModule(ModuleAction):
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
         result.update(self.run_module("redis_ha.sentinel.status_info", task_vars))
+        if names := self._task.args.get("_health", {}).get("master_names"):
+            # If the module has failed as a whole, that is the result of each master.
+            rows = result.get("health") or [{"msg": result.get("msg")}] * len(names)
+            result["health"] = [{**row, "item": name} for name, row in zip(names, rows)]
         if "masters" in result and not self._is_brief():
             selection = selection_in(task_vars or {})
             title = [f"The deployment of {abridged(selection.hosts)}:"] if selection and selection.rivals else []

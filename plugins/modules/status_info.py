@@ -53,6 +53,11 @@ options:
     type: str
     choices: [never, critical, warning]
     default: never
+  _health:
+    description:
+      - Internal to the role rolling, and may change in any release. The C(master_names), C(phase) and C(patience_s) of
+        health checks to return instead of the status.
+    type: dict
 seealso:
   - module: redis_ha.sentinel.health_check
   - module: redis_ha.sentinel.topology_info
@@ -195,13 +200,14 @@ from ..module_utils._ansible.module import run_module
 from ..module_utils._checks.context import Thresholds
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._input.lists import trimmed
-from ..module_utils._status.main import examine_all, examine_one
+from ..module_utils._status.main import check_many, examine_all, examine_one
 from ..module_utils._status.rows import FAILS, status_result
 
 OPTIONS = {
     **TOPOLOGY,
     **{name: HEALTH[name] for name in ("min_sentinels", "max_lag_bytes")},
     "fail_on": {"type": "str", "choices": list(FAILS), "default": "never"},
+    "_health": {"type": "dict"},
 }
 
 
@@ -210,6 +216,8 @@ def status(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     params = module.params
     name = trimmed(params["master_name"])
     thresholds = Thresholds(min_sentinels=params["min_sentinels"], max_lag_bytes=params["max_lag_bytes"])
+    if params["_health"]:
+        return {"changed": False, "health": check_many(pool, thresholds, **params["_health"])}
     examined = {name: examine_one(pool, name, thresholds)} if name else examine_all(pool, thresholds)
     return status_result(examined, bool(name), params["fail_on"])
 

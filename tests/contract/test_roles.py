@@ -414,14 +414,9 @@ def test_roles_have_same_entry_tasks_as_failover_role(role: str) -> None:
     assert entry(role) == entry("failover")
 
 
-def test_multi_host_plays_set_linear_strategy() -> None:
-    """`run_once` and `max_fail_percentage` mean nothing to the strategies `free` and `host_pinned`, which ansible.cfg may set."""
-    plays = [
-        play
-        for name in PLAYBOOKS
-        for play in load(ROOT / f"playbooks/{name}.yml")
-        if name == "status" or "play_hosts')" not in play["hosts"]
-    ]
+def test_every_play_sets_the_linear_strategy() -> None:
+    """The strategies `free` and `host_pinned`, which ansible.cfg may set, ignore `run_once`, and refuse `add_host` and `pause`."""
+    plays = [play for path in ROOT.glob("playbooks/*.yml") for play in load(path)]
     assert {play.get("strategy") for play in plays} == {"ansible.builtin.linear"}
 
 

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Checks many masters in one run, each as ``health_check`` does before a move.
+"""Checks many masters in one run, each as ``health_check`` does.
 
 The Sentinels are asked once for all of them.
 
@@ -10,9 +10,11 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from dataclasses import replace
+from typing import Any, Callable, TypeVar
 
 from .._checks.config_files import FAILING_STARTS
 from .._checks.context import BEFORE, CheckContext, Thresholds
@@ -21,11 +23,13 @@ from .._checks.refused_clients import refused_write_warnings, replicas_that_have
 from .._client.clock import Clock
 from .._client.polling import polling_loop
 from .._client.pool import ConnectionPool
-from .._client.snapshots import take_snapshot, take_snapshots, watched_masters, with_hellos, with_settings
-from .._health.main import examine, planned
+from .._client.snapshots import Probe, take_snapshot, take_snapshots, watched_masters, with_hellos, with_settings
+from .._health.blockers import list_promotion_blockers
+from .._health.main import examine, may_recover, planned
 from .._health.probes import count_refusals, probed_context
-from .._info.output import require_master
+from .._info.output import deployment_view, require_master
 from .._model.deliberate import MAY_BE_DELIBERATE
+from .._model.errors import FailoverError
 from .._model.finding import OK, WARNING, Check
 from .._model.request import Request
 from .._model.snapshot import Snapshot
@@ -40,6 +44,8 @@ Each check waits a quarter of a second to measure the write rate, and holds up t
 """
 REFUSALS_COUNTED_S = 1.5
 """How long a replica that has ever refused a write is watched. That finds a client which writes once a second."""
+RETRY_AFTER_S = 0.25
+_T = TypeVar("_T")
 
 
 def examine_one(pool: ConnectionPool, master_name: str, thresholds: Thresholds) -> Examined:
@@ -59,20 +65,54 @@ def examine_all(pool: ConnectionPool, thresholds: Thresholds) -> dict[str, Exami
     Raises:
         RefusedError: No Sentinel can be asked.
     """
-
-    def examine_next(snapshot: Snapshot) -> Examined:
-        name = snapshot.master_name
-        with closing(pool.another()) as own:
-            whole = with_hellos(own, with_settings(own, {name: snapshot}, PROBED_COMMANDS, keep_open=True)[name])
-            return _examine_snapshot(own, whole, thresholds, counted_until_s)
-
     snapshots = take_snapshots(pool, watched_masters(pool), settings=False, probe=True)
     for snapshot in snapshots.values():
         require_master(snapshot)
     # All masters share one wait. In an outage there is none, because ``recover`` begins with the status.
     counted_until_s = Clock().now_s() + (0 if any(map(diagnose, snapshots.values())) else REFUSALS_COUNTED_S)
+    return _for_each(
+        pool, snapshots, PROBED_COMMANDS, lambda own, it: _examine_snapshot(own, it, thresholds, counted_until_s)
+    )
+
+
+def check_many(
+    pool: ConnectionPool, thresholds: Thresholds, master_names: Sequence[str], phase: str, patience_s: float
+) -> list[dict[str, Any]]:
+    """Return for each master what a rolling maintenance reads from the result of ``health_check``."""
+    probe = PROBED_COMMANDS if phase == BEFORE else {}
+
+    def check(own: ConnectionPool, snapshot: Snapshot) -> dict[str, Any]:
+        try:
+            for attempt, _waited_s in enumerate(polling_loop(Clock(), RETRY_AFTER_S, patience_s)):
+                snapshot = take_snapshot(own, snapshot.master_name, probe) if attempt else snapshot
+                require_master(snapshot)
+                context = probed_context(own, snapshot, Clock(), phase, thresholds)
+                checks = examine(context, phase)
+                if not may_recover(checks):
+                    break
+        except FailoverError as error:
+            return {"msg": error.sentence}
+        rows, blockers = [it.as_row() for it in checks], list_promotion_blockers(context)
+        return {"checks": rows, "promotion_blockers": blockers, "snapshot": deployment_view(snapshot)}
+
+    return list(_for_each(pool, take_snapshots(pool, master_names, settings=False, probe=True), probe, check).values())
+
+
+def _for_each(
+    pool: ConnectionPool,
+    snapshots: Mapping[str, Snapshot],
+    probe: Probe,
+    work: Callable[[ConnectionPool, Snapshot], _T],
+) -> dict[str, _T]:
+    """Complete each snapshot with the nodes' settings, and call ``work`` on it with connections of its own."""
+
+    def work_on(name: str) -> _T:
+        with closing(pool.another()) as own:
+            whole = with_settings(own, {name: snapshots[name]}, probe, keep_open=True)[name]
+            return work(own, with_hellos(own, whole))
+
     with ThreadPoolExecutor(MASTERS_IN_PARALLEL) as executor:
-        return dict(zip(snapshots, executor.map(examine_next, snapshots.values())))
+        return dict(zip(snapshots, executor.map(work_on, snapshots)))
 
 
 def _wait_for_reconnection(pool: ConnectionPool, snapshot: Snapshot) -> Snapshot:

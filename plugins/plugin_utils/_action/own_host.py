@@ -58,6 +58,8 @@ class OwnHostAction(WindowAction):
     def restart(self) -> dict[str, Any]:
         """Restart the host's services. The host is asked for them again, because the user's tasks may have changed it."""
         settings = {"maintenance": self.options["maintenance_tasks"], **self._lists(self.options["maintenance_tasks"])}
+        if not parse(Look, settings).needs_host:
+            return {}
         look = parse(Look, {**settings, **self._ask_host(settings)})
         if look.msg:
             return {"unreachable" if look.fault == Fault.LOGIN else "failed": True, "msg": look.msg}
@@ -140,8 +142,8 @@ class OwnHostAction(WindowAction):
         try:
             result = self._execute_module("ansible.legacy.command", options, task_vars=self.variables)
             if "cmd" in result:
-                # The facts name the Python that Ansible has discovered, so that later tasks need not look again.
-                return {key: result[key] for key in ("stdout", "ansible_facts", "warnings") if key in result}
+                # Not the facts: they name the Python that was discovered, which the user's tasks may replace.
+                return {key: result[key] for key in ("stdout", "warnings") if key in result}
             # Input keeps SSH from asking for a terminal.
             plain = self._low_level_execute_command("/bin/sh", in_data=b"exit 0\n")
         except AnsibleError as error:

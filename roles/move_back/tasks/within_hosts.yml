@@ -17,7 +17,7 @@
       register: __move_back_within
       loop: "{{ __move_back_way.within_hosts }}"
       loop_control:
-        label: "{{ item.name }}"
+        label: "{{ item.name | redis_ha.sentinel.printable }}"
   always:
     - name: Add the results to those of the drains
       ansible.builtin.set_fact:

@@ -55,6 +55,8 @@
       failed_when: false
       register: __recover_plans
       loop: "{{ __recover_course.names }}"
+      loop_control:
+        label: "{{ item | redis_ha.sentinel.printable }}"
 
     - name: Show the plan
       redis_ha.sentinel.say:
@@ -100,6 +102,8 @@
           become: false
           register: __recover_runs
           loop: "{{ __recover_course.to_run }}"
+          loop_control:
+            label: "{{ item | redis_ha.sentinel.printable }}"
   rescue:
     - name: Save the error
       redis_ha.sentinel.keep:

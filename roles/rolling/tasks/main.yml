@@ -29,16 +29,15 @@
       failed_when: __rolling_topology is failed and 'error' not in __rolling_topology # The plan reports a refusal.
 
     - name: Run the pre-check of every master
-      redis_ha.sentinel.health_check:
-        master_name: "{{ item }}"
-        phase: before
+      redis_ha.sentinel.status_info:
+        _health: {master_names: "{{ __rolling_topology.masters | list }}", phase: before, patience_s: 3}
         min_sentinels: "{{ __rolling_options.min_sentinels | default(omit, true) }}"
         max_lag_bytes: "{{ __rolling_options.max_lag_bytes }}"
       delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
-      loop: "{{ __rolling_topology.masters | default({}) | list }}"
+      when: __rolling_topology.masters | default({}) | length > 0
       register: __rolling_health
-      failed_when: false # The plan reports what has failed for all masters together.
+      failed_when: __rolling_health.health is undefined # The plan reports what has failed for all masters together.
 
     - name: Find the hosts of the servers
       redis_ha.sentinel.keep:

@@ -42,7 +42,7 @@ __rolling_asked:
   has_state_file: "{{ __rolling_path is ansible.builtin.exists }}"
   masters: "{{ __rolling_topology.masters | default({}) }}"
   failure: "{{ '' if 'masters' in __rolling_topology else __rolling_topology.msg }}"
-  health: "{{ __rolling_health.results }}"
+  health: "{{ __rolling_health.health | default([]) }}"
 # What the plan has then seen on the hosts.
 __rolling_looks:
   looks: "{{ dict(rolling_plan.hosts | zip(rolling_plan.hosts | map('extract', hostvars) | map(attribute='__rolling_host', default={}))) }}"

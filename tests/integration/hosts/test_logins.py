@@ -94,6 +94,25 @@ def test_dry_run_refuses_a_sudo_that_wants_a_password_and_an_invalid_variable_of
     assert not (site.project / "rolling.json").exists()
 
 
+@pytest.mark.usefixtures("without_sudo")
+def test_restart_of_no_services_needs_no_login(site):
+    before = site.processes()
+    given = {"rolling_hosts": "redis-a", "rolling_services": [], "rolling_give_back": True}
+    run = site.run(ROLLING, {**RESTART_OF_B, **given})
+    assert (run.succeeded, restarted_hosts(site, before)) == (True, []), run.stdout
+
+
+def test_restart_runs_if_the_users_first_task_replaces_the_python_that_the_plan_has_found(site):
+    inventory = site.inventory.read_text().replace("ansible_python_interpreter=/usr/bin/python3", "")
+    replace = task_file(site, "python.yml", {"raw": "mv /usr/bin/python3.11 /usr/bin/python3", "become": True})
+    before = site.processes()
+    try:
+        run = site.run(ROLLING, {**RESTART_OF_B, "rolling_before_tasks": replace}, inventory=inventory)
+    finally:
+        site.b.run("cp -n /usr/bin/python3 /usr/bin/python3.11", check=False)
+    assert (run.succeeded, restarted_hosts(site, before)) == (True, ["redis-b"]), run.stdout
+
+
 def test_restart_runs_if_the_users_first_tasks_install_sudo(site):
     site.b.run(f"mv /usr/bin/sudo /usr/bin/sudo.absent; install -m 4755 /usr/bin/sudo.absent /home/{USER}/sudo")
     install = task_file(site, "sudo.yml", {"command": "./sudo mv /usr/bin/sudo.absent /usr/bin/sudo"})

@@ -328,6 +328,34 @@ def test_rolling_check_mode_prints_host_order_and_changes_nothing(
     assert not state.exists()
 
 
+@pytest.mark.parametrize(
+    ("name", "environment"),
+    [("shop", {"ANSIBLE_STRATEGY": "free"}), ("x\x1b]0;y\x07", {})],
+    ids=["another strategy in ansible.cfg", "a terminal escape in the name of a master"],
+)
+@pytest.mark.ci
+def test_rolling_maintenance_runs_and_prints_only_text_with(name, environment, workspace, tmp_path):
+    given = {"rolling_maintenance_tasks": "restart", "rolling_services": [], "rolling_hosts": "redis-1"}
+    with Deployment(host=HOSTS[:3], down_after_ms=15_000) as three:
+        master = three.master()
+        for sentinel in three.sentinels:
+            sentinel.command("SENTINEL", "REMOVE", "mymaster")
+        for sentinel in three.sentinels:
+            sentinel.command("SENTINEL", "MONITOR", name, master.host, master.port, 2)
+        shorten_sentinel_info_period(three.sentinels)
+        given |= {"sentinels": three.sentinel_addresses, "rolling_state_file": str(tmp_path / "state.json")}
+
+        def has_settled():
+            status = run_module("status_info", sentinels=three.sentinel_addresses)
+            return (status["status"], status["masters"][name]["sentinels"]) == ("ok", 3)
+
+        three.wait_for(has_settled, 60, "the new name")
+        hosts = f"{inventory(workspace)}[all:vars]\nansible_become=false\n"
+        run = workspace.run("rolling_maintenance.yml", given, inventory=hosts, environment=environment)
+    assert (run.succeeded, "1 move." in run.stdout) == (True, True), run.stdout
+    assert not re.findall(r".*(?:\x07|\x1b\]).*", run.stdout)
+
+
 def order_said_by(run: PlaybookRun) -> list[str]:
     return re.findall(r"^ *\d+\. (\S+):", "\n".join(run.result("Show the order of the hosts")["msg"]), re.MULTILINE)
 

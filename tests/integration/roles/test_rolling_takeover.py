@@ -68,6 +68,27 @@ def test_health_check_lists_only_replica_with_low_maxmemory_as_promotion_blocker
     assert blockers() == [(replica.address, "target_too_small")]
 
 
+@pytest.mark.ci
+@pytest.mark.parametrize("phase", ["before", "after"])
+def test_one_run_for_many_masters_finds_what_health_check_finds_for_each(phase):
+    def findings(result):
+        blockers = [(it["address"], it["error"]) for it in result.get("promotion_blockers", ())]
+        checks = [(it["name"], it["status"]) for it in result.get("checks", ())]
+        return (checks, blockers, result["snapshot"]["master"]) if checks else result["msg"].partition(". ")[0]
+
+    with Deployment(masters=("well", "small", "dead"), down_after_ms=120_000) as fleet:
+        fleet.master("small").command("SETRANGE", "data", 2 * TOO_SMALL, "x")
+        small = fleet.replicas("small")[0]
+        fleet.wait_for(lambda: all(it.command("DBSIZE") for it in fleet.nodes("small")), 60, "the data to replicate")
+        small.command("CONFIG", "SET", "maxmemory", TOO_SMALL)
+        fleet.replicas("dead")[0].kill()
+        names, given = [*fleet.master_names, "unknown"], {"sentinels": fleet.sentinel_addresses}
+        each = [findings(run_module("health_check", **given, master_name=it, phase=phase)) for it in names]
+        many = run_module("status_info", **given, _health={"master_names": names, "phase": phase, "patience_s": 3})
+    assert list(map(findings, many["health"])) == each
+    assert (each[1][1], each[2][0] != each[0][0]) == ([(small.address, "target_too_small")], True)
+
+
 def test_rollout_of_too_low_maxmemory_stops_after_first_replica(three, roll):
     stopped = roll(three, TOO_SMALL)
     assert limits(three) == [0, TOO_SMALL, 0], stopped.stdout

@@ -253,7 +253,7 @@ class Steps:
         The check runs after the user's last task file, which may still configure those replicas.
         """
         batch, record = self.batch, self.record
-        health = self._check_health(self.plan.touched, "before", patience=0)
+        health = self._check_health(self.plan.touched, "before", patience_s=0)
         consents = ["takeover_data"] if self.move_options.get("accept_loss") else []
         blockers = read_blockers(health, [*batch.waivers, *consents])
         groups = batch.groups({it.item: it.snapshot for it in health}, record)
@@ -442,13 +442,14 @@ class Steps:
         result = self.run_module("cordon", arguments) if self.plan.leave else {}
         return parse(TaskResult, result).failure(final_key="nodes")
 
-    def _check_health(self, names: Sequence[str], phase: str, **more: Any) -> list[Health]:
-        limits = {"max_lag_bytes": self.options["max_lag_bytes"]}
-        limits |= self._role_options("min_sentinels") if self.options["min_sentinels"] else {}
-        results = (
-            self.run_module("health_check", {"master_name": it, "phase": phase, **limits, **more}) for it in names
-        )
-        return [parse(Health, result, item=name) for name, result in zip(names, results)]
+    def _check_health(self, names: Sequence[str], phase: str, patience_s: float = 3) -> list[Health]:
+        """Run the checks of health_check for all these masters in one run of a module."""
+        arguments = self._role_options("max_lag_bytes", *["min_sentinels"] * bool(self.options["min_sentinels"]))
+        arguments["_health"] = {"master_names": list(names), "phase": phase, "patience_s": patience_s}
+        result = self.run_module("status_info", arguments) if names else {}
+        # The key is missing if Ansible could not even start the module.
+        rows = result.get("health") or [{**result, "item": name} for name in names]
+        return [parse(Health, row) for row in rows]
 
     def _role_options(self, *names: str) -> dict[str, Any]:
         return {name: self.options[name] for name in names}

@@ -551,9 +551,11 @@ class Visit:
         self.arguments[name] = arguments
         if self.fails(name):
             return {"rc": -9}
+        if asked := arguments.get("_health"):
+            result = self.seen.get(asked["phase"], {"checks": []})
+            return {"health": [{**result, "item": name} for name in asked["master_names"]]}
         usual = {"topology_info": self.seen["topology"], "drain": {"masters": SWITCHED}}
-        key = "after" if arguments.get("phase") == "after" else name
-        result = self.seen.get(key, usual.get(name, {"nodes": [], "settled": True, "checks": []}))
+        result = self.seen.get(name, usual.get(name, {"nodes": [], "settled": True}))
         return result.pop(0) if isinstance(result, list) else result
 
 
@@ -981,8 +983,8 @@ def test_passed_deadline_blocks_next_host_but_lets_current_host_finish():
 # ---- the steps of a batch ------------------------------------------------------------------------------------------
 
 ALL_CALLS = [
-    *("topology_info", "health_check", "health_check", "store", "cordon", "drain", "store"),
-    *("wait_for_servers", "health_check", "health_check", "topology_info", "cordon", "store"),
+    *("topology_info", "status_info", "store", "cordon", "drain", "store"),
+    *("wait_for_servers", "status_info", "topology_info", "cordon", "store"),
 ]
 
 
@@ -990,26 +992,23 @@ def test_state_file_is_saved_before_and_after_drain() -> None:
     done = Visit()
     assert (done.calls, done.state["done"], len(done.state["moves"])) == (ALL_CALLS, ["redis-1"], 2)
     assert (done.arguments["drain"]["timeout"], done.arguments["wait_for_servers"]["timeout"]) == (77, 5)
-    assert (done.arguments["cordon"]["state"], done.arguments["health_check"]["min_sentinels"]) == ("absent", 2)
+    assert (done.arguments["cordon"]["state"], done.arguments["status_info"]["min_sentinels"]) == ("absent", 2)
     plain = Visit(at(["redis-1"], waivers=["takeover_users"]), cordon=False, postcheck=False)
-    assert (plain.state["done"], {"cordon", "health_check"} & set(plain.calls)) == (["redis-1"], set())
+    assert (plain.state["done"], {"cordon", "status_info"} & set(plain.calls)) == (["redis-1"], set())
 
 
 @pytest.mark.parametrize(
     ("fails_at", "stage"),
-    [
-        *enumerate(["look", "look", "look", "", "cordon", "drain", "", "wait", "postcheck", "postcheck"]),
-        *enumerate(["uncordon", ""], 11),
-    ],
+    [*enumerate(["look", "look", "", "cordon", "drain", "", "wait", "postcheck"]), (9, "uncordon"), (10, "")],
 )
 def test_host_maintenance_stops_at_first_failed_step(fails_at: int, stage: str) -> None:
-    """Only the result of a drain is still stored, and a check still looks at the other master."""
+    """Only the result of a drain is still stored."""
     failed = Visit(fails_at=fails_at)
-    assert failed.calls == ALL_CALLS[: fails_at + 1 + (fails_at in (1, 5, 8))]
+    assert failed.calls == ALL_CALLS[: fails_at + 1 + (fails_at == 4)]
     assert (failed.stopped["stage"], failed.stopped["done"]) == (stage, [])
 
 
-@pytest.mark.parametrize(("stage", "calls"), [("before", 3), ("maintenance", 7), ("after", 11)])
+@pytest.mark.parametrize(("stage", "calls"), [("before", 2), ("maintenance", 6), ("after", 9)])
 def test_host_maintenance_stops_after_failed_hook_or_maintenance_tasks(stage: str, calls: int) -> None:
     failed = Visit(failed_stage=stage)
     assert (failed.calls, failed.stopped["stage"]) == (ALL_CALLS[:calls], stage)
