@@ -104,7 +104,7 @@
     - name: Drain and maintain the host
       ansible.builtin.import_role:
         name: redis_ha.sentinel.rolling
-        tasks_from: host
+        tasks_from: redis_ha_host
       vars:
         # All Sentinels, because the one that the operator named may be on a host that is away.
         __redis_ha_all_sentinels: "{{ __rolling_plan.sentinels }}"
@@ -120,4 +120,4 @@
     - name: Move the masters back, and show the result
       ansible.builtin.import_role:
         name: redis_ha.sentinel.rolling
-        tasks_from: end
+        tasks_from: redis_ha_end

@@ -83,8 +83,8 @@ class ActionModule(LocatingAction):
         task_vars = task_vars or {}
         found = self._select(task_vars) if self._task.args.get("selects") else self._check(task_vars)
         if self._task.args.get("role") == "rolling" and "__rolling_stage" in task_vars:
-            # Otherwise host.yml would run the user's file again, for ever. The role's rescue still needs the options.
-            msg = "Your tasks have included a file of the role rolling, such as host.yml. Give your file another name."
+            # Otherwise the user's task file would begin the maintenance anew. The role's rescue still needs the options.
+            msg = "Your tasks have included a file of the role rolling, such as main.yml. Give your file another name."
             found |= {"failed": True, "msg": msg}
         return quiet({**result, "changed": False, **found}, self._display.verbosity)
 

@@ -14,8 +14,6 @@ WITH_HOOKS = {role for role in catalog.ROLES if any(name.endswith("_tasks") for 
 AROUND_A_HOOK = {"fleet", "window"}
 """The roles whose files lead to a role with hooks. Ansible searches the folders of all including files."""
 ENTRY_POINTS = {
-    "roles/rolling/tasks/host.yml",
-    "roles/rolling/tasks/end.yml",
     # Ansible looks in this role only after the folders of the user's task files.
     "roles/window/tasks/approve.yml",
     "roles/window/tasks/close.yml",

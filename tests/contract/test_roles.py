@@ -201,7 +201,7 @@ def test_defaults_are_as_documented(role: str) -> None:
         elif rules.get("required"):
             assert not rendered(real.get(name)), name
         else:
-            assert option == "python_interpreter" or rendered(real[name]) in ("", [], {}, None), name
+            assert option == "python_interpreter" or rendered(real.get(name)) in ("", [], {}, None), name
 
 
 @pytest.mark.parametrize("role", catalog.ROLES)
@@ -306,7 +306,7 @@ def test_generated_role_argument_specs_are_up_to_date() -> None:
     "path",
     [
         *(f"roles/{role}/tasks/{'main' if role == 'rolling' else 'redis_ha_run'}.yml" for role in ROLES),
-        "roles/rolling/tasks/host.yml",
+        "roles/rolling/tasks/redis_ha_host.yml",
         "playbooks/status.yml",
     ],
 )

@@ -131,7 +131,7 @@ def test_state_file_with_bom_crlf_or_extra_spaces_is_readable(text: str) -> None
     ("text", "cause"),
     [
         (STOPPED[:50], "it is not valid JSON .*line 1"),
-        (STOPPED.encode("utf-16-le").decode(), "UTF-16"),
+        (STOPPED.encode("utf-16-le").decode(), "it is not valid JSON"),
         (STOPPED.replace('"done"', '"Done"'), "it has no key done"),
         (json.dumps({**json.loads(STOPPED), "done": HOSTS[0]}), "done is not a list of hosts"),
         (json.dumps({**json.loads(STOPPED), "ended_at": None}), "ended_at is not a time"),

@@ -25,7 +25,12 @@ SITE = ROOT / ".cache" / "site"
 # The files of the site. Each has the same place on the site as in the checkout, so that links between pages work in both.
 PAGES = (
     *("CHANGELOG.md", "CONTRIBUTING.md", "COPYING", "docs/**/*.md", "docs/images/*", "roles/*/README.md"),
-    *("examples/**/README.md", "examples/**/*.yml", "roles/*/meta/argument_specs.yml", "roles/rolling/tasks/host.yml"),
+    *(
+        "examples/**/README.md",
+        "examples/**/*.yml",
+        "roles/*/meta/argument_specs.yml",
+        "roles/rolling/tasks/redis_ha_host.yml",
+    ),
 )
 SETTINGS = {
     "project": "redis_ha.sentinel",

@@ -18,7 +18,7 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from .._common.results import Result
 from .._common.text import listed
-from .._guard.catalog import COLLECTION, own_templates
+from .._guard.catalog import COLLECTION
 from .._guard.main import Asked, GuardError, admit
 from .._guard.names import NO_CONTACT
 from .._guard.resolver import OptionError
@@ -110,12 +110,9 @@ class OwnHostAction(WindowAction):
 
     def _lists(self, maintenance: str) -> dict[str, Any]:
         """Return the services and packages of a maintenance. Raise :class:`OptionError` if a template fails."""
-        lists = {
-            name: listed(self._own.value(f"rolling_{name}")) for name in _LISTS_BY_MAINTENANCE.get(maintenance, ())
-        }
-        if self._own.all["rolling_services"] == own_templates()["rolling_services"]:
-            return {**lists, "services": DEFAULT_SERVICES, "has_default_services": True}
-        return lists
+        given = {name: self._own.value(f"rolling_{name}") for name in _LISTS_BY_MAINTENANCE.get(maintenance, ())}
+        unset = {"services": DEFAULT_SERVICES, "has_default_services": True} if given.get("services") is None else {}
+        return {name: listed(value) for name, value in given.items()} | unset
 
     def _settings(self) -> dict[str, Any]:
         try:

@@ -257,11 +257,9 @@ def role_defaults(role: str) -> dict[str, Any]:
     for option, rules in own_specs(role).items():
         if option in COMMON_ROLE_OPTIONS and option != "waivers" and role != "report":
             found[f"{role}_{option}"] = _shared_default_template(option, rules)
-        elif not rules.get("required"):
+        # Unlike an empty list, an unset rolling_services lets the role ask each host.
+        elif not rules.get("required") and option != "services":
             found[f"{role}_{option}"] = rules["default"]
-    if role == "rolling":
-        # As a template, the default can be told from the same list that a user has set.
-        found["rolling_services"] = f"{{{{ {found['rolling_services']} }}}}"
     return found
 
 

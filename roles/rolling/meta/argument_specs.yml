@@ -68,10 +68,10 @@ argument_specs:
       rolling_services:
         description:
           - The services that V(restart) and V(upgrade) restart, in this order. If you do not set it, the run restarts each server's own systemd unit.
-          - Of the default list, it then restarts only the services that are running. Without systemd, it restarts those that the host has or needs.
+          - It then also restarts C(redis-server) and C(redis-sentinel) if they are running, or without systemd if the host has or needs them.
+          - An empty list restarts nothing.
         type: list
         elements: str
-        default: ["redis-server", "redis-sentinel"]
       rolling_packages:
         description:
           - The packages that V(upgrade) upgrades. It installs those that are missing.

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# Runs on one host: asks all servers, and finds the hosts to maintain. The playbook then runs tasks/redis_ha_look.yml,
-# tasks/redis_ha_plan.yml, tasks/host.yml for each host, and tasks/end.yml.
+# Runs on one host: asks all servers, and finds the hosts to maintain. The playbook then runs redis_ha_look.yml,
+# redis_ha_plan.yml, redis_ha_host.yml for each host, and redis_ha_end.yml.
 - name: Check the variables
   redis_ha.sentinel.guard:
     role: rolling

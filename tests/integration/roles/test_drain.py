@@ -122,7 +122,7 @@ END = """\
     - name: Give back
       ansible.builtin.import_role:
         name: redis_ha.sentinel.rolling
-        tasks_from: end
+        tasks_from: redis_ha_end
 """
 
 

@@ -488,11 +488,13 @@ def test_failed_step_sends_every_host_of_the_batch_to_its_failure_tasks(workspac
     assert run.message.startswith("Stopped at redis-4, redis-5, while waiting for its servers: ")
 
 
-def test_hook_that_gets_the_roles_host_yml_stops_instead_of_looping(
+def test_hook_that_gets_the_roles_main_yml_stops_but_gets_the_users_host_yml(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
-    (tmp_path / "host.yml").write_text("- debug:\n")
-    (tmp_path / "before.yml").write_text("- include_tasks: host.yml\n")
+    for name in ("host", "main"):
+        (tmp_path / f"{name}.yml").write_text("- {name: Own task, debug: {}}\n")
+    (tmp_path / "before.yml").write_text("- include_tasks: host.yml\n- include_tasks: main.yml\n")
     given = {"rolling_hosts": "redis-5", "rolling_before_tasks": str(tmp_path / "before.yml")}
     run = roll(workspace, fleet, "http://127.0.0.1:1", tmp_path / "state.json", **given)
     assert run.message.startswith("Stopped at redis-5, in rolling_before_tasks: redis-5: Your tasks have included")
+    assert len(run.results("Own task")) == 1

@@ -193,11 +193,6 @@ def missing_services(look: Look, services: Iterable[str]) -> list[str]:
     return [name for name in services if is_known and look.unit_of(name) not in present]
 
 
-def skipped_services(look: Look) -> list[str]:
-    """Return the default services that the host lacks, and that the maintenance therefore leaves out."""
-    return [name for name in missing_services(look, look.restarts) if name not in services_to_restart(look)]
-
-
 def servers_left_running(look: Look) -> list[Server]:
     """Return the servers that run in none of the services to restart, as far as systemd shows.
 

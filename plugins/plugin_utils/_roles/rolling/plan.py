@@ -33,7 +33,7 @@ from .inventory import (
     wanted_hosts,
     warn_of_unmatched_sentinels,
 )
-from .look import Look, Server, disabled_units, services_to_restart, skipped_services
+from .look import Look, Server, disabled_units, services_to_restart
 from .order import batches, shared_machine_obstacles
 from .readiness import failed_save_warnings, judge_hosts
 from .refused_writes import refused_writes
@@ -172,8 +172,6 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         "notes": [*doubts, *outsiders],
         "servers": _servers(groups, wanted, record),
         "disabled": {host: disabled_units(look) for host, look in inputs.looks.items()},
-        # The role does not read this key, but users' plays may.
-        "skipped_services": {host: skipped_services(look) for host, look in inputs.looks.items() if host in left},
         "edits": edits,
         "interrupted": order[0] if order and (record.pending or edits["are_copied"]) else [],
         "batches": order,

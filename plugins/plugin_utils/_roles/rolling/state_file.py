@@ -176,8 +176,6 @@ def _invalid_state_error(cause: str) -> StateFileError:
 
 
 def _parsed(text: str) -> dict[str, Any]:
-    if "\0" in text:
-        raise _invalid_state_error("it contains NUL bytes, so it may be in UTF-16 instead of UTF-8")
     try:
         found = json.loads(text)
     except (ValueError, RecursionError) as error:

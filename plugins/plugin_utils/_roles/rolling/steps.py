@@ -3,7 +3,7 @@
 
 """The steps before and after the maintenance of a batch: the hosts that are taken down together.
 
-roles/rolling/tasks/host.yml gives their order. The step NAME is the method ``step_NAME`` of ``Steps``.
+roles/rolling/tasks/redis_ha_host.yml gives their order. The step NAME is the method ``step_NAME`` of ``Steps``.
 
 This module is private to the collection redis_ha.sentinel.
 """

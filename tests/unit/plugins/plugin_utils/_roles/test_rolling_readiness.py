@@ -229,22 +229,6 @@ def test_plan_warns_of_a_node_to_restart_that_cannot_save(status: str, wanted: s
     assert [note.startswith("The last save of 192.0.2.3:6379 has failed") for note in notes] == [True] * is_warned
 
 
-@pytest.mark.parametrize(
-    ("host", "own", "seen", "skipped"),
-    [
-        (NODE, {}, units("redis-server", ""), ["redis-sentinel"]),
-        (NODE, {}, has("redis-server", manager=""), ["redis-sentinel"]),
-        (BOTH, {}, units(*DEFAULTS), []),
-        (NODE, {}, has(*DEFAULTS), []),
-        (NODE, {}, has(manager=""), []),
-    ],
-)
-def test_plan_lists_the_default_services_that_it_skips(
-    host: str, own: dict[str, Any], seen: dict[str, Any], skipped: list[str]
-) -> None:
-    assert planned(host, own, seen)["skipped_services"] == {host: skipped}
-
-
 def test_unreachable_host_that_is_done_does_not_keep_the_run_from_resuming() -> None:
     state = plan(asked(SITE))["state"] | {"done": [SENTINEL]}
     found = planned(SENTINEL, {}, NO_SSH, state=state)

@@ -183,20 +183,19 @@ def test_failure_tasks_are_rejected_only_if_ansible_cannot_load_them(examine, tm
     [
         ("failover", "include_tasks: main.yml", "roles/failover/tasks/main.yml"),
         ("replace_host", "include_vars: main.yml", "roles/replace_host/vars/main.yml"),
-        ("rolling", "include_tasks: host.yml", "roles/rolling/tasks/host.yml"),
+        ("rolling", "include_tasks: host.yml", ""),
         ("rolling", "include_tasks: drain.yml", "playbooks/drain.yml"),
-        ("rolling", "include_tasks: imports.yml", "roles/rolling/tasks/end.yml"),
+        ("rolling", "include_tasks: imports.yml", "roles/rolling/tasks/main.yml"),
         ("rolling", "include_role: {name: report}", "roles/report"),
-        ("rolling", "import_tasks: end.yml", ""),
+        ("rolling", "import_tasks: main.yml", ""),
         ("rolling", "include_tasks: steps.yml", ""),
-        ("failover", "include_tasks: host.yml", ""),
     ],
 )
 def test_plan_warns_if_a_file_of_the_collection_hides_the_users(role, task, ours, examine, tmp_path):
-    for name in ("main", "host", "end", "drain", "steps"):
+    for name in ("main", "host", "drain", "steps"):
         (tmp_path / f"{name}.yml").write_text("[]")
     (tmp_path / "roles/report").mkdir(parents=True)
-    (tmp_path / "imports.yml").write_text("- import_tasks: end.yml")
+    (tmp_path / "imports.yml").write_text("- import_tasks: main.yml")
     (tmp_path / "work.yml").write_text(f"- {task}")
     playbook = tmp_path if "role" in task else CHECKOUT / "playbooks"
     found = examine({"after_tasks": str(tmp_path / "work.yml")}, role, [str(playbook)])
