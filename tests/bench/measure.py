@@ -85,8 +85,8 @@ class Move:
 
 
 @contextmanager
-def collections_folder(commit: str | None) -> Iterator[tuple[Path, str]]:
-    """Copy and compile the plugins, so that all runs measure one version. Yield the folder of the copy, and the name of that version.
+def collections_folder(commit: str | None, folders: Sequence[str] = ("plugins",)) -> Iterator[tuple[Path, str]]:
+    """Copy these folders of the collection and compile them, so that all runs measure one version. Yield the folder of the copy, and the name of that version.
 
     Without a commit the working tree is copied.
 
@@ -94,10 +94,10 @@ def collections_folder(commit: str | None) -> Iterator[tuple[Path, str]]:
         LabError: This clone does not have the commit.
     """
     if commit is None:
-        command = ["tar", "--create", "--exclude=__pycache__", "plugins"]
+        command = ["tar", "--create", "--exclude=__pycache__", *folders]
         name = _git("describe", "--always", "--dirty", "--exclude=*") or "unknown"
     elif name := _git("rev-parse", "--short", "--verify", "--end-of-options", f"{commit}^{{commit}}"):
-        command = ["git", "archive", name, "plugins"]
+        command = ["git", "archive", name, *folders]
     else:
         raise LabError(f"this clone has no commit {commit}; if it is shallow, run `git fetch --unshallow`")
     with tempfile.TemporaryDirectory(prefix="redis-ha-bench-") as folder:
