@@ -131,13 +131,17 @@ class TestSecure(Chores):
         assert site.on(site.nodes[0], "cat /etc/redis/tls/server.crt") == site.tls.server.cert.read_text().strip()
 
     def test_certificate_play_renews_certificate_on_all_servers_and_is_idempotent(self, site):
-        made, before = site.renewed, site.processes()
+        def starts():
+            return [int(site.on(host, "grep -c 'is starting' /var/log/redis/redis-server.log")) for host in site.nodes]
+
+        made, before, earlier = site.renewed, site.processes(), starts()
         offer(site, made.server.cert, made.server.key)
         with site.writer():
             assert "PRIVATE KEY" not in site.play("certificate.yml")
             served = {ssl.get_server_certificate((site.addresses[host], port)) for host, port, _run_id in before}
             assert served == {made.server.cert.read_text()}
             does_nothing(site, "certificate.yml")
+        assert starts() == [count + 1 for count in earlier]
         sentinel_fails_over(site)
 
 
@@ -156,6 +160,20 @@ class TestPlain(Chores):
             site.want()
             site.play("configure.yml")
         assert (len(restarted(site, before)), site.running("maxmemory")) == (1, {str(GIGABYTE)})
+
+    def test_configure_play_resumes_after_failure_and_leaves_the_finished_host_alone(self, site):
+        first, second = (host for host in site.nodes if host not in site.masters())
+        refusal = "/etc/systemd/system/valkey-server.service.d/refuse.conf"
+        site.on(second, f"install -D /dev/stdin {refusal}; systemctl daemon-reload", "[Unit]\nRefuseManualStop=yes\n")
+        site.want(hz=11)
+        with site.writer():
+            assert f"Done: {first}." in site.play("configure.yml", 2)
+            site.on(second, f"rm {refusal}; systemctl daemon-reload")
+            before = site.processes()
+            assert "Every host is done" in site.play("configure.yml")
+            does_nothing(site, "configure.yml")
+        assert restarted(site, before) == [(host, 6379) for host in site.nodes if host != first]
+        assert site.running("hz") == {"11"}
 
     def test_configure_play_applies_corrected_value_after_two_interruptions(self, site):
         def hosts_with(gigabytes):

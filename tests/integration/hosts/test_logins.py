@@ -65,7 +65,7 @@ def test_address_from_the_variables_of_import_playbook_serves_the_plan_and_the_p
     before = site.processes()
     run = site.run("site.yml", {"rolling_maintenance_tasks": "restart"}, inventory=inventory)
     assert run.succeeded, run.stdout
-    assert restarted_hosts(site, before) == list(places)
+    assert (restarted_hosts(site, before), "__rolling" in run.stdout) == (list(places), False)
     assert {site.command(host, 6379, "CONFIG", "GET", "timeout")[1] for host in site.hosts} == {"4711"}
     assert site.run("redis_ha.sentinel.failover", {"master_name": "mymaster", "target": "redis-a"}).succeeded
 
@@ -111,6 +111,25 @@ def test_restart_runs_if_the_users_first_task_replaces_the_python_that_the_plan_
     finally:
         site.b.run("cp -n /usr/bin/python3 /usr/bin/python3.11", check=False)
     assert (run.succeeded, restarted_hosts(site, before)) == (True, ["redis-b"]), run.stdout
+
+
+def test_restart_lists_all_that_is_sure_to_fail_and_runs_once_that_is_corrected(site):
+    playbook = task_file(site, "play.yml", {"hosts": "all", "tasks": []})
+    faults = {"a": "ansible_port=1", "b": "rolling_services=valkey-server", "c": f"rolling_after_tasks={playbook}"}
+    inventory = site.inventory.read_text() + "[odd]\n" + "".join(f"redis-{it} {faults[it]}\n" for it in faults)
+    before = site.processes()
+    refused = site.run(ROLLING, {"rolling_maintenance_tasks": "restart"}, inventory=inventory)
+    login, service, tasks = refused.message.replace("Task failed: ", "").splitlines()
+    assert login.startswith("On redis-a, restart needs the host, but Ansible cannot log in (")
+    assert login.endswith("Connection refused). Restore the access, or leave the host out of rolling_hosts.")
+    assert service == (
+        "On redis-b, there is no service valkey-server to restart. "
+        "Set rolling_services to the services of that host, which runs redis-server and redis-sentinel."
+    )
+    assert tasks.startswith(f"On redis-c, rolling_after_tasks: {playbook} is a playbook. Name a file that has only")
+    assert (restarted_hosts(site, before), (site.project / "rolling.json").exists()) == ([], False)
+    run = site.run(ROLLING, RESTART_OF_B, inventory=inventory.replace("=valkey-server", "=redis-server,redis-sentinel"))
+    assert (run.succeeded, restarted_hosts(site, before), "Warning" in run.stdout) == (True, ["redis-b"], False)
 
 
 def test_restart_runs_if_the_users_first_tasks_install_sudo(site):

@@ -35,6 +35,9 @@ def maintain_under_load(site: Site, command: str) -> None:
     assert load.lost == 0
     assert "No acknowledged write was lost" in run.stdout
     assert run.artifacts["redis_ha_rolling"]["done"] == ["redis-b", "redis-c", "redis-a"], "the master's host is last"
+    for text in (run.stdout, run.artifacts["redis_ha_report"]["markdown"]):
+        assert f"{site.a.address}:6379 (redis-a)" in text
+    assert "(redis-" not in str(run.artifacts["redis_ha_rolling"]), "artifacts have plain addresses"
     assert site.master() is not site.a
     site.wait_until_healthy()
     after = site.processes()

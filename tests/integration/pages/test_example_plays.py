@@ -8,27 +8,19 @@ from __future__ import annotations
 import contextlib
 import json
 import re
-import shutil
 import socket
-import ssl
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from tools.surface import unpacked
 
 from lab import Deployment
-from lab.checkout import CHECKOUT
-from lab.clients.recorder import Access, Recorder
-from lab.releases.records import LAST_COMMIT
 from lab.runners.playbooks import Workspace
 from lab.servers.certificates import make_certificates
-from lab.sites.host_maintenance import DowntimeTracker, Restarter, shorten_sentinel_info_period
-from lab.sites.local_example import LocalExample, assert_nothing_is_lost
+from lab.sites.local_example import LocalExample
 
 pytestmark = pytest.mark.timeout(900)
-HOSTS = ("127.0.0.1", "127.0.0.2", "127.0.0.3")
 PASSWORD = "old-secret"
 LOGIN = [f"requirepass {PASSWORD}", f"masterauth {PASSWORD}"]
 
@@ -117,16 +109,6 @@ def test_unknown_setting_on_redis_8_is_refused_without_disturbing_running_node(
     assert PASSWORD not in output
 
 
-def test_a_failed_restart_shows_the_servers_own_error(workspace: Workspace) -> None:
-    """The service manager fails without naming the cause, as systemd does."""
-    with Deployment(replicas=0, sentinels=1) as one, DowntimeTracker(one) as away, Restarter(one, away) as restarter:
-        node = one.master()
-        restarter.refuses.add(node.host)
-        node.config_path.write_text(f"{node.config_path.read_text()}\nmaxmemroy 1gb\n")
-        output = LocalExample(workspace, one, restarter.url).run_tasks("redis-1", "restart_node.yml", 2)
-    assert "it rejects the line 'maxmemroy 1gb': Bad directive" in output
-
-
 @pytest.mark.parametrize(("is_prepared", "keys"), [(True, 1000), (False, 0)])
 def test_enabling_appendonly_keeps_data_only_with_enable_aof_tasks(
     is_prepared: bool, keys: int, workspace: Workspace
@@ -160,54 +142,3 @@ def test_server_only_certificate_is_refused_only_with_tls_auth_clients(
         status = 2 if auth_clients else 0
         output = LocalExample(workspace, one).run_tasks("redis-1", "check_certificate.yml", status, **given)
     assert ("certificate purpose" in output) == auth_clients
-
-
-@pytest.mark.timeout(1800)
-@pytest.mark.parametrize("commit", [None, LAST_COMMIT], ids=["this tree", "last release"])
-def test_configure_play_resumes_after_failure_and_restarts_each_host_once(
-    commit: str | None, workspace: Workspace
-) -> None:
-    """Users have copied the example of the last release, which reads the state file."""
-    with (
-        unpacked(commit) if commit else contextlib.nullcontext(CHECKOUT) as tree,
-        Deployment(host=HOSTS, down_after_ms=30_000) as three,
-        DowntimeTracker(three) as away,
-        Restarter(three, away) as restarter,
-        Recorder(three.sentinel_addresses, "mymaster", writers=1, pause_ms=50, max_s=1800) as writer,
-    ):
-        shorten_sentinel_info_period(three.sentinels)
-        project = LocalExample(workspace, three, restarter.url, tree / "examples")
-        settings = {"hz": 11, "appendonly": True}
-        restarter.refuses.add(HOSTS[2])
-        assert "Done: redis-2." in project.play("configure.yml", 2, redis_settings=settings)
-        restarter.refuses.clear()
-        assert "Every host is done" in project.play("configure.yml", redis_settings=settings)
-        assert set(re.findall(r" changed=(\d+) ", project.play("configure.yml", redis_settings=settings))) == {"0"}
-        assert restarter.restarted == [HOSTS[1], HOSTS[2], HOSTS[0]]
-        assert [node.command("INFO")["configured_hz"] for node in three.nodes()] == [11] * 3
-        assert_nothing_is_lost(writer, three)
-
-
-@pytest.mark.timeout(1800)
-def test_certificate_play_restarts_each_host_once_without_losing_writes(workspace: Workspace, tmp_path: Path) -> None:
-    tls = make_certificates(tmp_path, HOSTS, auth_clients=False)
-    given = {"tls_folder": str(tmp_path), "redis_ha_tls": True, "redis_ha_ca_certs": str(tls.ca)}
-    access = Access(tls=True, ca_certs=str(tls.ca))
-    (workspace.folder / "certificates").mkdir()
-    for number in (1, 2, 3):
-        shutil.copy(tls.ending.cert, workspace.folder / f"certificates/redis-{number}.crt")
-        shutil.copy(tls.ending.key, workspace.folder / f"certificates/redis-{number}.key")
-    with (
-        Deployment(host=HOSTS, down_after_ms=30_000, tls=tls) as three,
-        DowntimeTracker(three) as away,
-        Restarter(three, away) as restarter,
-        Recorder(three.sentinel_addresses, "mymaster", writers=1, pause_ms=50, max_s=1800, access=access) as writer,
-    ):
-        shorten_sentinel_info_period(three.sentinels)
-        project = LocalExample(workspace, three, restarter.url)
-        for _run in range(2):
-            project.play("certificate.yml", **given)
-            assert sorted(restarter.restarted) == list(HOSTS)
-        served = {ssl.get_server_certificate((server.host, server.port)) for server in three.processes}
-        assert served == {tls.ending.cert.read_text()}
-        assert_nothing_is_lost(writer, three)

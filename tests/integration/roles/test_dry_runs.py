@@ -83,32 +83,6 @@ def report(run: PlaybookRun) -> str:
     return str(run.artifacts["redis_ha_report"]["markdown"])
 
 
-def test_restart_refuses_what_is_sure_to_fail_and_runs_once_that_is_corrected(site: Site) -> None:
-    hosts = {
-        "redis-2": f"{site.having('valkey-server')} rolling_services=redis-server",
-        "redis-3": f"rolling_after_tasks={site.file('site.yml', PLAYBOOK)}",
-        "redis-4": site.having("redis-sentinel"),
-        "redis-5": NO_SSH,
-    }
-    refused = site.roll("restart", hosts)
-    assert refused.message.replace("Task failed: ", "") == (
-        "On redis-2, there is no service redis-server to restart. "
-        "Set rolling_services to the services of that host, which runs valkey-server.\n"
-        f"On redis-3, rolling_after_tasks: {site.folder}/site.yml is a playbook. "
-        "Name a file that has only the list of its tasks.\n"
-        "On redis-5, restart needs the host, but Ansible cannot log in "
-        '(Data could not be sent to remote host "127.0.0.5". Make sure this host can be reached over ssh: '
-        "Connection refused). "
-        "Restore the access, or leave the host out of rolling_hosts. Nothing was done."
-    )
-    assert (site.restarter.restarted, (site.folder / "state.json").exists()) == ([], False)
-
-    hosts["redis-2"] = hosts["redis-2"].replace("=redis-server", "=valkey-server")
-    run = site.roll("restart", hosts, rolling_hosts="redis-2,redis-4")
-    assert run.succeeded, run.stdout
-    assert (site.restarter.restarted, "Warning" in run.stdout) == (["127.0.0.2", "127.0.0.4"], False)
-
-
 def test_tasks_that_need_no_login_run_with_warnings_despite_broken_files_that_are_never_included(site: Site) -> None:
     site.file("redis-2.yml", "- name: Ask the cloud for a restart\n  ansible.builtin.debug:\n")
     broken = site.file("broken.yml", PLAYBOOK)

@@ -377,21 +377,6 @@ def test_awx_rolling_job_in_check_mode_prints_host_order_and_changes_nothing(
     assert not (tmp_path / "state.json").exists()
 
 
-def test_rolling_restart_output_shows_inventory_names(workspace: Workspace, tmp_path: Path) -> None:
-    with (
-        Deployment(replicas=2, host=HOSTS[:3], down_after_ms=15_000) as three,
-        DowntimeTracker(three) as away,
-        Restarter(three, away) as restarter,
-    ):
-        shorten_sentinel_info_period(three.sentinels)
-        old = three.master().address
-        run = roll_as_typed(workspace, three, restarter.url, tmp_path / "state.json")
-    assert run.succeeded, run.stdout
-    assert f"{old} (redis-1)" in run.stdout
-    assert f"{old} (redis-1)" in run.artifacts["redis_ha_report"]["markdown"]
-    assert "(redis-" not in json.dumps(run.artifacts["redis_ha_rolling"])
-
-
 def test_per_host_hooks_run_in_order_and_hook_failure_stops_whole_batch(workspace: Workspace, tmp_path: Path) -> None:
     """Only Sentinels are on redis-4 and redis-5, so they go together."""
     for stage in ("before", "maintenance", "after", "failure"):

@@ -8,7 +8,6 @@ from __future__ import annotations
 import contextlib
 import json
 import os
-import re
 import signal
 import subprocess
 from collections.abc import Callable, Iterator
@@ -245,22 +244,6 @@ def test_run_warns_that_config_edits_are_lost_on_inaccessible_or_unselected_host
         assert "redis-1: cannot keep pending edits of its configuration, so a switchover may erase them: " in run.stdout
         assert "redis-3: is not in rolling_hosts, so a switchover may erase any pending edits of " in run.stdout
         assert ["200000000" in node.config_path.read_text() for node in site.nodes] == [False, True, False]
-
-
-def test_templated_ansible_host_is_resolved_separately_for_each_host(workspace: Workspace, tmp_path: Path) -> None:
-    ssh = tmp_path / "ssh"
-    ssh.write_text("#!/bin/sh\necho \"$@\" | grep -o '[^ ]*[.]invalid' >&2\nexit 255\n")
-    ssh.chmod(0o755)
-    with site_of(workspace, tmp_path) as site:
-        rows = (f"redis-{number} redis_ha_address={host}\n" for number, host in enumerate(HOSTS, 1))
-        shared = f"ansible_host='{{{{ inventory_hostname }}}}.invalid'\nansible_ssh_executable={ssh}\n"
-        inventory = f"[redis]\n{''.join(rows)}[redis:vars]\n{shared}"
-        given = site.variables({"rolling_state_file": str(tmp_path / "state.json")})
-        plan = workspace.run(PLAYBOOK, given, inventory=inventory, check=True)
-    assert "__rolling" not in plan.stdout
-    assert re.findall(r"On (\S+), restart needs the host, [^(]*\([^)]* (\S+)\)", plan.message) == [
-        (f"redis-{it}", f"redis-{it}.invalid") for it in (1, 2, 3)
-    ]
 
 
 @pytest.mark.ci

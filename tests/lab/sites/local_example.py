@@ -12,7 +12,6 @@ import os
 import re
 import shlex
 import shutil
-from pathlib import Path
 from typing import Any
 
 from lab.checkout import CHECKOUT
@@ -20,7 +19,6 @@ from lab.clients.recorder import Recorder
 from lab.runners.playbooks import Workspace
 from lab.servers.binaries import find_server
 from lab.servers.deployment import Deployment
-from lab.sites.host_maintenance import fake_service_managers
 
 
 def _cli_script(deployment: Deployment) -> str:
@@ -37,24 +35,15 @@ def _cli_script(deployment: Deployment) -> str:
 
 
 class LocalExample:
-    """The example project in a workspace. Host redis-N has the Nth node and the Nth Sentinel.
+    """The example project in a workspace, for the plays that restart nothing. Host redis-N has the Nth node and Sentinel."""
 
-    Args:
-        restarter: The URL of a `Restarter`, for plays that restart services.
-        source: The folder to copy.
-    """
-
-    def __init__(
-        self, workspace: Workspace, deployment: Deployment, restarter: str = "", source: Path = CHECKOUT / "examples"
-    ) -> None:
+    def __init__(self, workspace: Workspace, deployment: Deployment) -> None:
         self._workspace, self.folder = workspace, workspace.folder
-        shutil.copytree(source, self.folder, dirs_exist_ok=True)
-        (self.folder / "managers").mkdir()
-        pythons = fake_service_managers(self.folder / "managers", restarter, [node.host for node in deployment.nodes()])
+        shutil.copytree(CHECKOUT / "examples", self.folder, dirs_exist_ok=True)
         hosts = {
             f"redis-{number}": {
                 "ansible_host": node.host,
-                "ansible_python_interpreter": str(pythons[node.host]),
+                "ansible_python_interpreter": workspace.python,
                 "ports": {"node": node.port, "sentinel": sentinel.port},
                 "redis_conf": str(node.config_path),
                 "redis_logfile": str(node.log_path),
@@ -72,7 +61,6 @@ class LocalExample:
             "redis_user": getpass.getuser(),
             "redis_group": grp.getgrgid(os.getgid()).gr_name,
             "redis_ha_sentinels": ",".join(deployment.sentinel_addresses),
-            "rolling_poll_interval": 0.5,
         }
 
     def _write_program(self, name: str, script: str) -> str:
@@ -89,8 +77,7 @@ class LocalExample:
         """Run ansible-playbook with these group variables, check its exit status, and return its output."""
         # Ansible reads this file last, so it overrides the others.
         (self.folder / "inventory/group_vars/all/vault.yml").write_text(json.dumps({**self._variables, **variables}))
-        library = str(self.folder / "managers")
-        ended, output = self._workspace.type(f"ansible-playbook -i inventory {words}", ANSIBLE_LIBRARY=library)
+        ended, output = self._workspace.type(f"ansible-playbook -i inventory {words}")
         print(output)
         assert ended == status, output[-3000:]
         return output
