@@ -207,6 +207,20 @@ def test_status_warns_of_the_sentinel_in_any_order_until_its_remedy_is_followed(
     assert findings(site.sentinel_addresses) == []
 
 
+@pytest.mark.timeout(400)
+def test_rolling_maintenance_prints_a_failback_to_the_real_address_although_it_sorts_the_sentinels(site):
+    monitor_loopback(site)
+    given = {
+        "rolling_maintenance_tasks": "restart",
+        "redis_ha_sentinels": site.sentinel_addresses[::-1],
+        "redis_ha_address_map": {f"{LOOPBACK}:{NODE}": node_of(site.a)},
+    }
+    run = site.run("redis_ha.sentinel.rolling_maintenance", given)
+    assert f'"move_back_targets": {{"mymaster": "{node_of(site.a)}"}}' in run.stdout, run.stdout
+    master = site.master()
+    assert_all_follow(site, master, [host for host in site.hosts if host is not master])
+
+
 def test_switchover_from_another_host_asks_to_correct_or_map_the_loopback_address(site):
     monitor_loopback(site)
     refused = run_on(site, site.b, "failover")
