@@ -36,6 +36,9 @@ breaking_changes:
     keys have a TTL, that now needs ``accept_loss``. Follow the printed remedy instead. No failback to such a node is
     printed.
   - >-
+    If you run a rolling maintenance while a replica has skipped commands of its master, the plan now refuses it, because
+    the restart would hide the missing writes. Follow the printed remedy, or set ``rolling_move_accept_loss``.
+  - >-
     If you promote a replica that is still writing its first append-only file, the run now waits for the file, and is
     refused after ``timeout``. Raise ``timeout``, or set ``accept_loss``.
   - >-

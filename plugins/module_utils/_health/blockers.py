@@ -9,7 +9,11 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from .._checks.context import CheckContext
+from .._checks.difference import Weight, as_check
 from .._checks.takeover.comparison import compare, foresee_failback
+from .._checks.takeover.data import SKIPPED_WRITES
+from .._model.finding import CRITICAL
+from .._model.hints import ACCEPT_LOSS
 from .._plan.candidate import HARMS_AS_MASTER
 from .._state.eligibility import assess_replicas, reason_remedy
 
@@ -37,6 +41,21 @@ def list_promotion_blockers(context: CheckContext) -> list[dict[str, str]]:
             for code, detail, remedy in reasons
         ]
     return rows
+
+
+def list_skipped_writes(context: CheckContext) -> list[dict[str, str]]:
+    """Return a row like those of ``list_promotion_blockers`` for each replica that has skipped writes of its master."""
+    return [
+        {
+            "address": str(replica.address),
+            "error": row.check,
+            "detail": f"{as_check(replica.address, [row], CRITICAL).detail}. A restart would only hide that",
+            "remedy": f"{row.remedy} {ACCEPT_LOSS}",
+        }
+        for replica in assess_replicas(context.snapshot, context.thresholds.max_lag_bytes)
+        for row in compare(context.snapshot, replica.address).at_least(Weight.LOSS)
+        if replica.priority != 0 and row.setting in SKIPPED_WRITES
+    ]
 
 
 def list_failback_waivers(context: CheckContext) -> list[str]:

@@ -24,7 +24,7 @@ from .._client.clock import Clock
 from .._client.polling import polling_loop
 from .._client.pool import ConnectionPool
 from .._client.snapshots import Probe, take_snapshot, take_snapshots, watched_masters, with_hellos, with_settings
-from .._health.blockers import list_promotion_blockers
+from .._health.blockers import list_promotion_blockers, list_skipped_writes
 from .._health.main import examine, may_recover, planned
 from .._health.probes import count_refusals, probed_context
 from .._info.output import deployment_view, require_master
@@ -92,8 +92,12 @@ def check_many(
                     break
         except FailoverError as error:
             return {"msg": error.sentence}
-        rows, blockers = [it.as_row() for it in checks], list_promotion_blockers(context)
-        return {"checks": rows, "promotion_blockers": blockers, "snapshot": deployment_view(snapshot)}
+        return {
+            "checks": [it.as_row() for it in checks],
+            "promotion_blockers": list_promotion_blockers(context),
+            "skipped_writes": list_skipped_writes(context),
+            "snapshot": deployment_view(snapshot),
+        }
 
     return list(_for_each(pool, take_snapshots(pool, master_names, settings=False, probe=True), probe, check).values())
 

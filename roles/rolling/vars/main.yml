@@ -14,6 +14,8 @@ __rolling_no_state: "{{ 'unreadable' if __rolling_path is ansible.builtin.exists
 # the playbook.
 __rolling_path: "{{ __rolling_of_the_run.state_file | ansible.builtin.expanduser | ansible.builtin.realpath }}"
 __rolling_now: "{{ now(utc=true, fmt='%Y-%m-%dT%H:%M:%SZ') }}"
+# Whoever accepts a loss has waived the check that foresees it.
+__rolling_waivers: "{{ __rolling_options.waivers + (['takeover_data'] if __rolling_options.move_accept_loss else []) }}"
 __rolling_hooks: "{{ __rolling_options | redis_ha.sentinel.task_files('rolling', ansible_search_path) }}"
 
 # The input of the plan: the options, and the results gathered before the first host is maintained.
@@ -29,7 +31,7 @@ __rolling_asked:
   serial: "{{ __rolling_options.serial }}"
   give_back: "{{ __rolling_options.give_back }}"
   min_replicas: "{{ __rolling_options.min_replicas }}"
-  waivers: "{{ __rolling_options.waivers }}"
+  waivers: "{{ __rolling_waivers }}"
   state: "{{ __rolling_state }}"
   now: "{{ __rolling_now }}"
   not_after: "{{ __rolling_options.not_after }}"
@@ -63,7 +65,7 @@ __rolling_batch:
   shared: "{{ hostvars | redis_ha.sentinel.host_addresses(shared=true) }}"
   min_replicas: "{{ __rolling_options.min_replicas }}"
   min_sentinels: "{{ __rolling_options.min_sentinels }}"
-  waivers: "{{ __rolling_options.waivers }}"
+  waivers: "{{ __rolling_waivers }}"
   state_path: "{{ __rolling_path }}"
   run_began_s: "{{ __rolling_start.began_s }}"
   began_at: "{{ __rolling_now }}"

@@ -76,6 +76,7 @@ def skipped(tmp_path_factory):
         ("drain", "accept_loss"),
         ("move_back", "move_back_accept_loss"),
         ("drill", "drill_move_accept_loss"),
+        pytest.param("rolling_maintenance", "rolling_move_accept_loss", marks=pytest.mark.ci),
     ],
 )
 def test_refusal_of_a_loss_names_the_variable_that_accepts_it(skipped, play, playbook, variable):

@@ -265,7 +265,7 @@ def test_refused_drain_restores_config_edits_and_is_not_reported_again_on_resume
 
 
 @pytest.mark.parametrize("is_waived", [False, True])
-def test_rolling_restart_stops_before_draining_last_node_with_unsaved_acl_user(
+def test_rolling_restart_stops_at_first_node_that_has_lost_an_unsaved_acl_user(
     workspace: Workspace, tmp_path: Path, is_waived: bool
 ) -> None:
     for host in HOSTS:
@@ -275,10 +275,9 @@ def test_rolling_restart_stops_before_draining_last_node_with_unsaved_acl_user(
         for node in site.nodes:
             node.command(*user)
         stopped = site.roll()
-        assert stopped.message.startswith(
-            "Stopped at redis-1, in the checks before its maintenance: mymaster would move to a node that lacks the ACL user app."
-        )
-        assert (site.deployment.master(), site.restarter.restarted) == (site.nodes[0], list(HOSTS[1:]))
+        assert stopped.message.startswith("Stopped at redis-2, after its maintenance"), stopped.stdout
+        assert "user app" in stopped.message
+        assert (site.deployment.master(), site.restarter.restarted) == (site.nodes[0], [HOSTS[1]])
         for node in () if is_waived else site.nodes:
             node.command(*user)
             node.command("ACL", "SAVE")

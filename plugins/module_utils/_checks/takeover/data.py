@@ -20,6 +20,8 @@ from ..._state.saving import how_to_save
 from ..difference import Difference, Pair, Weight, counter
 
 DATA = "takeover_data"
+OLD_VERSION, SKIPPED_COMMANDS = SKIPPED_WRITES = ("version", "skipped commands")
+"""The differences that a restart or an upgrade of the replica hides, although the writes are still missing."""
 
 MIN_BYTES_PER_KEY = 7
 """The fewest bytes that one key can add to the replication stream."""
@@ -50,7 +52,7 @@ def _version_differences(pair: Pair) -> Iterator[Difference]:
         yield Difference(
             DATA,
             Weight.LOSS,
-            "version",
+            OLD_VERSION,
             pair.master.program,
             pair.replica.program,
             f"the replica skips every {', '.join(skipped)} of this master, and any such writes would be lost",
@@ -66,7 +68,7 @@ def _skipped_commands(pair: Pair) -> Iterator[Difference]:
         yield Difference(
             DATA,
             Weight.LOSS,
-            "skipped commands",
+            SKIPPED_COMMANDS,
             "0",
             str(count),
             "the replica could not run these commands of its master, and their writes would be lost",

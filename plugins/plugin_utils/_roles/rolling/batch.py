@@ -24,8 +24,6 @@ from .servers import Outcome, before, servers_on
 from .state_file import Record
 from .takedown import takedown_refusal
 
-USERS = "takeover_users"
-
 
 @dataclass(frozen=True)
 class Batch:
@@ -92,11 +90,10 @@ class Takedown:
 def plan_takedown(
     batch: Batch, record: Record, masters: Mapping[str, MasterView], prechecks: Sequence[Health] = ()
 ) -> Takedown:
-    """Plan the maintenance of a batch. ``prechecks`` has the checks of the masters that must leave, in their order."""
+    """Plan the maintenance of a batch. ``prechecks`` has the checks of the masters that must leave."""
     hosts, groups = batch.hosts, batch.groups(masters, record)
     leaving = [group for group in groups if group.master_on(hosts)]
-    unfit = {node for it in prechecks for node, _user in _lacking_users(it)}
-    unfit |= {blocker.address for blocker in read_blockers(prechecks, batch.waivers)}
+    unfit = {blocker.address for blocker in read_blockers(prechecks, batch.waivers)}
     chosen = targets(groups, hosts, record.done, unfit)
     moves = (
         intent(it.name, it.master, batch.began_at, chosen.get(it.name, ""), masters[it.name].server_versions)
@@ -104,7 +101,7 @@ def plan_takedown(
     )
     obstacle = takedown_refusal(with_stopped_sentinels(groups, record.in_hand), hosts, batch.min_replicas)
     return Takedown(
-        refusal=obstacle or _users_left_behind(hosts, leaving, prechecks, chosen),
+        refusal=obstacle or next((it.reason for it in prechecks if "checks" not in it.raw), ""),
         leave=tuple(sorted({host_part(node.address) for group in groups for node in group.on(hosts)})),
         avoid=tuple(sorted({host_part(node.address) for group in groups for node in group.possibly_on(hosts)})),
         obstacles=tuple(shared_machine_obstacles(groups, hosts)),
@@ -116,42 +113,3 @@ def plan_takedown(
         is_down=record.is_drained and not leaving and any(group.is_down_on(hosts) for group in groups),
         has_cordon=bool(cordoned_hosts(groups, hosts)),
     )
-
-
-def _lacking_users(health: Health) -> list[tuple[str, str]]:
-    """Return (replica address, ACL user) for each enabled user of the master that a replica lacks."""
-    return [
-        (server, row["setting"])
-        for check in health.checks
-        for server in check.servers
-        for row in check.differences
-        if (check.name, row["master"], row["replica"]) == (USERS, "on", "missing")
-    ]
-
-
-def _users_left_behind(
-    hosts: Sequence[str], leaving: Sequence[MasterGroup], prechecks: Sequence[Health], chosen: Mapping[str, str]
-) -> str:
-    """Return an error if a master would move to a replica that lacks one of its ACL users; otherwise empty.
-
-    For example, a user was created with ACL SETUSER and never saved. The replicas lost it when they restarted, so
-    restarting the master would drop the last copy. The switchover itself refuses only while that user is connected.
-
-    ``leaving`` has the masters that must move, and ``chosen`` maps their names to the replicas to promote.
-    """
-    for group, health in zip(leaving, prechecks):
-        if "checks" not in health.raw:
-            return health.reason
-        lacking = _lacking_users(health)
-        others = [it.address for it in group.candidates(hosts)]
-        heirs = [chosen[group.name]] if group.name in chosen else others
-        # Without a target, the move may choose any of the others.
-        if lacking and set(heirs) <= {node for node, _user in lacking}:
-            lost = sorted({user for node, user in lacking if node in heirs or not heirs})
-            return (
-                f"{group.name} would move to a node that lacks the ACL {', '.join(lost)}. One possible cause is a "
-                "restart, which drops a user that was never saved. Create the user on every node as ACL LIST shows "
-                f"it on {group.master}. Then send ACL SAVE to all nodes, or without an aclfile add it to their "
-                f"configuration files. To go on without the user, add {USERS} to waivers."
-            )
-    return ""

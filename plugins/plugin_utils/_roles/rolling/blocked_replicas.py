@@ -52,6 +52,15 @@ def read_blockers(health: Iterable[Health], waivers: Collection[str]) -> list[Bl
     return [row for row in rows if row.error not in waivers]
 
 
+def hidden_losses(
+    groups: Sequence[MasterGroup], health: Iterable[Health], waivers: Collection[str], hosts: Sequence[str]
+) -> list[str]:
+    """Return a refusal for each replica on ``hosts`` that has skipped writes, because a restart would hide that."""
+    nodes = {node.address for group in groups for node in group.on(hosts)}
+    rows = (parse(Blocker, row) for result in health for row in result.raw.get("skipped_writes") or ())
+    return [_describe([it]) for it in rows if it.address in nodes and it.error not in waivers]
+
+
 def plan_repairs(
     groups: Sequence[MasterGroup], health: Iterable[Health], waivers: Collection[str], hosts: Sequence[str]
 ) -> list[Repair]:

@@ -22,7 +22,7 @@ from ..._records.health import Health, MasterView, root_causes
 from ..._records.parser import Names, parse
 from ..checks import CURED_BY_A_MOVE
 from ..task_files import READY_MADE
-from .blocked_replicas import Repair, plan_repairs, read_blockers, reopen_hosts
+from .blocked_replicas import Repair, hidden_losses, plan_repairs, read_blockers, reopen_hosts
 from .edits import Answer, calls, checksums, left_out, survey, unsaved_role_warnings
 from .groups import MasterGroup, RefusalError, Sentinel, cordoned_hosts, read_groups, with_stopped_sentinels
 from .inventory import (
@@ -139,6 +139,7 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
     nothing |= {"hosts": wanted, "calls": looks, "servers": _servers(groups, wanted, record)}
     obstacles += [_after_deadline(inputs), _outside_limit(left, inputs.selected or left)]
     obstacles += ["" if is_resumed else _existing_cordons(cordoned), *_held_nodes(inputs), *unsafe, *doomed]
+    obstacles += hidden_losses(groups, inputs.health, inputs.waivers, left)
     if any(obstacles):
         return {**nothing, "refusal": _refusal(obstacles)}
     if inputs.lacks_state_folder:
@@ -161,7 +162,7 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         blocked_before=_list_blocked_before(inputs, groups, record),
     )
     edit_lines += left_out(groups, wanted, left)
-    warnings = [*_warn_of_failing_starts(inputs), *refused_writes(inputs.masters, groups, in_turn)]
+    warnings = [*refused_writes(inputs.masters, groups, in_turn)]
     warnings += [*warn_of_unmatched_sentinels(groups), *(repair.warning for repair in repairs)]
     warnings += [f"Warning: {obstacle}" for obstacle in shared_machine_obstacles(groups, in_turn)]
     doubts += [*unsaved_roles, *failed_save_warnings(inputs.masters, groups, in_turn)]
@@ -415,13 +416,6 @@ def too_late(not_after: str, now: str) -> str:
 def _after_deadline(inputs: PlanInput) -> str:
     why = too_late(inputs.not_after, inputs.now)
     return why and f"This run maintains no host: {why}."
-
-
-def _warn_of_failing_starts(inputs: PlanInput) -> list[str]:
-    """Repeat the pre-check's warnings about nodes that would not start again once their files are rewritten."""
-    names = {"module_arguments", "included_users"} - set(inputs.waivers)
-    found = (check for health in inputs.health for check in health.of_status("warning") if check.name in names)
-    return list(dict.fromkeys(f"Warning: {check.detail}. {check.remedy}" for check in found))
 
 
 def _held_nodes(inputs: PlanInput) -> list[str]:

@@ -25,7 +25,7 @@ from ..._records.task import TaskResult
 from ..window import failure_of, hook_cause
 from . import servers
 from .aof import Files, timeout_message, unfinished_files, waiting_line
-from .batch import USERS, Batch, Takedown, plan_takedown
+from .batch import Batch, Takedown, plan_takedown
 from .blocked_replicas import FIT_REPLICAS, judge_batch, read_blockers
 from .edits import Answer, calls, failures
 from .groups import MasterGroup, Node, RefusalError
@@ -158,7 +158,7 @@ class Steps:
             # The servers may have changed during the wait, and not_after may have passed.
             topology, self.progress.batch = self._topology(), replace(self.batch, began_at=self.now())
             self._make_plan(topology)
-        if self.plan.moves and USERS not in self.batch.waivers:
+        if self.plan.moves:
             self._make_plan(topology, self._check_health([move.name for move in self.plan.moves], "before"))
         record = self.record
         lines = [f"{', '.join(self.batch.hosts)}: {len(record.done)} of {len(record.hosts)} hosts are done"]
@@ -254,8 +254,7 @@ class Steps:
         """
         batch, record = self.batch, self.record
         health = self._check_health(self.plan.touched, "before", patience_s=0)
-        consents = ["takeover_data"] if self.move_options.get("accept_loss") else []
-        blockers = read_blockers(health, [*batch.waivers, *consents])
+        blockers = read_blockers(health, batch.waivers)
         groups = batch.groups({it.item: it.snapshot for it in health}, record)
         later_hosts = [host for host in record.hosts if host not in (*record.done, *batch.hosts)]
         tolerated = [it.address for it in blockers] if FIT_REPLICAS in batch.waivers else record.blocked_before

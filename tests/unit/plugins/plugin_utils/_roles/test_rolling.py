@@ -964,12 +964,14 @@ def test_stale_state_file_requires_rolling_resume_and_empty_file_is_reported():
     )
 
 
-@pytest.mark.parametrize("name", ["module_arguments", "included_users"])
-def test_plan_warns_about_nodes_that_would_fail_to_restart(name: str) -> None:
-    health = [{"item": "shop", "checks": [{"name": name, "status": "warning", "detail": "A fails", "remedy": "Edit."}]}]
-    planned = plan(asked(MIXED, health=health))
-    assert (planned["refusal"], planned["lines"].count("Warning: A fails. Edit.")) == ("", 1)
-    assert "A fails" not in str(plan(asked(MIXED, health=health, waivers=[name]))["lines"])
+@pytest.mark.parametrize(
+    ("options", "is_refused"),
+    [({}, True), ({"waivers": ["takeover_data"]}, False), ({"wanted": ["redis-1", "redis-3"]}, False)],
+)
+def test_plan_refuses_to_restart_replica_that_has_skipped_writes(options: dict[str, Any], is_refused: bool) -> None:
+    row = {"address": "192.0.2.2:6379", "error": "takeover_data", "detail": "B has skipped", "remedy": "Copy."}
+    planned = plan(asked(CROSSED, health=[{"item": "shop", "checks": [], "skipped_writes": [row]}], **options))
+    assert planned["refusal"] == "B has skipped. Copy. Nothing was done." * is_refused
 
 
 def test_passed_deadline_blocks_next_host_but_lets_current_host_finish():
@@ -993,8 +995,8 @@ def test_state_file_is_saved_before_and_after_drain() -> None:
     assert (done.calls, done.state["done"], len(done.state["moves"])) == (ALL_CALLS, ["redis-1"], 2)
     assert (done.arguments["drain"]["timeout"], done.arguments["wait_for_servers"]["timeout"]) == (77, 5)
     assert (done.arguments["cordon"]["state"], done.arguments["status_info"]["min_sentinels"]) == ("absent", 2)
-    plain = Visit(at(["redis-1"], waivers=["takeover_users"]), cordon=False, postcheck=False)
-    assert (plain.state["done"], {"cordon", "status_info"} & set(plain.calls)) == (["redis-1"], set())
+    plain = Visit(cordon=False, postcheck=False)
+    assert (plain.state["done"], "cordon" in plain.calls, plain.calls.count("status_info")) == (["redis-1"], False, 1)
 
 
 @pytest.mark.parametrize(
@@ -1105,42 +1107,12 @@ def test_maintenance_waits_for_aof_rewrite_of_demoted_master_and_stops_if_reprom
 # ---- users and pending edits -----------------------------------------------------------------------------------------
 
 
-def lacks_a_user(*numbers: int, replica: str = "missing") -> list[dict[str, Any]]:
-    """The pre-checks of the two masters that leave redis-1."""
-    rows = [{"setting": "user app", "master": "on", "replica": replica}]
-    checks = [{"name": "takeover_users", "servers": [f"192.0.2.{it}:6379"], "differences": rows} for it in numbers]
-    return [{"checks": checks}, {"checks": []}]
-
-
-@pytest.mark.parametrize(
-    ("done", "takeover", "stops"),
-    [
-        ([], lacks_a_user(2, 3), True),
-        ([], lacks_a_user(2), False),
-        (["redis-2"], lacks_a_user(2), False),
-        (["redis-2", "redis-3"], lacks_a_user(2, 3), True),
-        (["redis-2"], lacks_a_user(3), False),
-        ([], lacks_a_user(2, 3, replica="off"), False),
-    ],
-)
-def test_maintenance_stops_if_all_replicas_lack_acl_user_of_master(done: list[str], takeover: Any, stops: bool) -> None:
-    said = takedown(at(["redis-1"], done), takeover).refusal
-    assert said.partition(". ")[0] == "shop would move to a node that lacks the ACL user app" * stops
-
-
 @pytest.mark.parametrize("done", [[], ["redis-2"], ["redis-2", "redis-3"]])
 @pytest.mark.parametrize(("lacks", "has"), [(2, 3), (3, 2)])
 def test_drain_targets_replica_that_has_all_acl_users_of_master(lacks: int, has: int, done: list[str]) -> None:
-    step = takedown(at(["redis-1"], done), lacks_a_user(lacks))
+    blockers = [{"address": f"192.0.2.{lacks}:6379", "error": "takeover_users"}]
+    step = takedown(at(["redis-1"], done), [{"checks": [], "promotion_blockers": blockers}])
     assert (step.refusal, step.targets["shop"]) == ("", f"192.0.2.{has}:6379")
-
-
-@pytest.mark.parametrize(("done", "users"), [([], "user app, user web"), (["redis-3"], "user web")])
-def test_maintenance_stops_if_each_replica_lacks_different_acl_user(done: list[str], users: str) -> None:
-    takeover = lacks_a_user(2, 3)
-    takeover[0]["checks"][1]["differences"] = [{"setting": "user web", "master": "on", "replica": "missing"}]
-    said = takedown(at(["redis-1"], done), takeover).refusal
-    assert said.partition(". ")[0] == f"shop would move to a node that lacks the ACL {users}"
 
 
 def test_drain_targets_host_with_fewest_masters_if_preferred_replica_is_excluded() -> None:
