@@ -36,11 +36,12 @@ def demote(client: Client, master: Address, unless_it_ran: Collection[str], rewr
     try:
         if parse_commands(str(client.query("INFO", "commandstats"))).intersection(unless_it_ran):
             return False
+        rewrite = rewrite and not is_broken_by_rewrite(ask_node_and_settings(client))
         point_to(client, master, is_master=True)
     except ServerError:
         return False
     with suppress(ServerError):
-        if rewrite and not is_broken_by_rewrite(ask_node_and_settings(client)):
+        if rewrite:
             rewrite_config(client, *KILL_CLIENTS)
         else:
             client.query_many([*KILL_CLIENTS], keep_errors=True)

@@ -258,7 +258,7 @@ def test_promoting_replica_that_skipped_replicated_commands_requires_accept_loss
         assert fail_over(deployment)["outcome"] == "refused", "a loss that is known before the fence needs accept_loss"
         result = fail_over(deployment, accept_loss=True)
         assert (result["outcome"], result["lossless"]) == ("switched", False)
-        assert "could not run commands of its master (1 so far)" in result["lossless_reason"]
+        assert "skipped commands (master: 0, replica: 1)" in result["lossless_reason"]
         assert deployment.master().command("EXISTS", "hash") == 0
 
 

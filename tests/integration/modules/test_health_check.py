@@ -150,7 +150,7 @@ def _lives_through_a_failover(deployment: Deployment, **options: Any) -> tuple[P
     """
     before = look(deployment, patience=3, **options)
     assert wrong(before) == {}
-    assert told(before, "clocks").startswith("not known") == (deployment.server.version < (6, 2, 0))
+    assert told(before, "clocks").startswith("no replica's clock was seen to differ")
     old, new = deployment.master(), deployment.nodes()[1]
     assert fail_over(deployment, check_mode=True, outcome="planned")["plan"]["steering"] == {}
     moved = fail_over(deployment)

@@ -81,7 +81,8 @@ class Node:
     ],
 )
 def test_second_master_is_demoted_only_if_command_stats_show_no_promotion(
-    statistics: str | None, rewrite: bool, told: list[str]
+    statistics: str | None, rewrite: bool, told: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    monkeypatch.setattr(f"{demote.__module__}.ask_node_and_settings", lambda _client: MASTER)
     node: Any = Node(statistics)
     assert (demote(node, OM, CHANGES_OF_ROLE, rewrite), node.told) == (bool(told), told)
