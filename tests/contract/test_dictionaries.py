@@ -7,12 +7,14 @@ from __future__ import annotations
 
 import re
 
+import jinja2
 import pytest
 import yaml
 from ansible_collections.redis_ha.sentinel.plugins.filter.main import INPUT_KEYS, decide
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import own_specs
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling import edits, look, restart
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.batch import Batch
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.steps import ALWAYS, Steps
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.steps import ALWAYS, STAGES, Steps
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import OPTIONAL_KEYS
 
 from lab.checkout import CHECKOUT
@@ -50,6 +52,7 @@ KEYS = {
     "rolling/main __rolling_batch": Batch.__annotations__,
     "rolling/main __rolling_start": ["name", "planner", "options", "began_s"],
     "rolling/main __rolling_edit_names": re.findall(r"__rolling_action: (\w+)", ROLLING_TASKS),
+    "rolling/main _health": ["master_names", "phase", "patience_s"],
     "recover/main __recover_run.plan": ["planned"],
     "replace_host/main __replace_host_results.task_file": ["notes"],
     "drill/run value": ["cause"],
@@ -57,12 +60,43 @@ KEYS = {
     "failover/run value": ["cause", "task"],
     "window/together value": ["cause", "task"],
 }
+INLINE = {
+    "cordon": "changed error nodes",
+    "drain": "not_asked_for",
+    "drill": "before, msg",
+    "failover": "before, error remedy, prefer not_after, way_back",
+    "fleet": "name, name",
+    "forget": "changed error forgotten",
+    "move_back": "msg",
+    "postcheck": "failed",
+    "precheck": "error, failed",
+    "recover": "artifact, masters",
+    "replace_host": "failed",
+    "rolling": "failure, looks answers, msg, msg error, options",
+}
+"""The keys of the dictionaries that stand inside a template."""
+
+
+def role_files():
+    for path in (*ROLES.glob("*/vars/*.yml"), *ROLES.glob("*/tasks/*.yml")):
+        yield path.parts[-3], path.stem.removeprefix("redis_ha_"), yaml.safe_load(path.read_text())
+
+
+def expressions(found, kind, key=""):
+    """Yield the parts of one kind from all templates and conditions."""
+    if isinstance(found, str):
+        template = f"{{{{ {found} }}}}" if key.endswith("when") else found
+        yield from jinja2.Environment(autoescape=True).parse(template).find_all(kind)
+    elif isinstance(found, dict):
+        yield from (it for name, value in found.items() for it in expressions(value, kind, name))
+    elif isinstance(found, list):
+        yield from (it for value in found for it in expressions(value, kind, key))
 
 
 def dictionaries(found, outer=""):
     """Yield the name and the keys of each dictionary that is in a private variable, or is kept by the action `keep`."""
     for key, value in found.items() if isinstance(found, dict) else enumerate(found if isinstance(found, list) else ()):
-        is_ours = isinstance(value, dict) and value and (outer or key == "value" or str(key).startswith("__"))
+        is_ours = isinstance(value, dict) and value and (outer or key == "value" or str(key).startswith("_"))
         if is_ours:
             yield f"{outer}{key}", set(value)
         yield from dictionaries(value, f"{outer}{key}." if is_ours else "")
@@ -70,11 +104,37 @@ def dictionaries(found, outer=""):
 
 def test_every_dictionary_of_a_role_has_the_keys_that_python_reads():
     found = {
-        f"{path.parts[-3]}/{path.stem.removeprefix('redis_ha_')} {name}": keys
-        for path in (*ROLES.glob("*/vars/*.yml"), *ROLES.glob("*/tasks/*.yml"))
-        for name, keys in dictionaries(yaml.safe_load(path.read_text()))
+        f"{role}/{file} {name}": keys for role, file, content in role_files() for name, keys in dictionaries(content)
     }
     assert found == {place: set(keys) for place, keys in KEYS.items()}
+
+
+def test_every_dictionary_inside_a_template_has_its_keys():
+    found = {}
+    for role, _file, content in role_files():
+        for it in expressions(content, jinja2.nodes.Dict):
+            if keys := [pair.key.value for pair in it.items if isinstance(pair.key, jinja2.nodes.Const)]:
+                found.setdefault(role, []).append(" ".join(keys))
+    assert {role: ", ".join(sorted(keys)) for role, keys in found.items()} == INLINE
+
+
+def test_templates_read_only_options_that_exist_and_keys_that_something_writes():
+    """A filter `default` would hide such a mistake even in a real run."""
+    python = "".join(path.read_text() for path in CHECKOUT.glob("plugins/**/*.py"))
+    written = {
+        *re.findall(r'"(\w+)"', python),
+        *re.findall(r"(\w+)[:=]", python),
+        *(it for keys in KEYS.values() for it in keys),
+    }
+    written |= {"ansible_job_id", "match_groups", "user_input"}
+    unknown = [
+        f"{role}/{file}: {it.node.name}.{it.attr}"
+        for role, file, content in role_files()
+        for it in expressions(content, jinja2.nodes.Getattr)
+        if isinstance(it.node, jinja2.nodes.Name) and it.node.name.startswith(("__", "rolling_"))
+        if it.attr not in (own_specs(role) if it.node.name == f"__{role}_options" else written)
+    ]
+    assert unknown == []
 
 
 def test_roles_describe_their_window_only_with_known_keys():
@@ -94,6 +154,7 @@ def test_rolling_role_names_every_step_and_no_other():
     named = set(", ".join(re.findall(r"steps: \[(.*)\]", ROLLING_TASKS)).split(", "))
     steps = {name.removeprefix("step_") for name in dir(Steps) if name.startswith("step_")}
     assert (named - {"look", "restart", "stop"}, set(ALWAYS) - steps) == (steps, set())
+    assert set(re.findall(r"__rolling_stage: (\w+)", ROLLING_TASKS)) - set(STAGES) == {"failure"}
 
 
 @pytest.mark.parametrize(
