@@ -17,6 +17,7 @@ from ansible import constants
 
 from ..module_utils._input.times import in_utc
 from ..plugin_utils._action.own_host import OwnHostAction
+from ..plugin_utils._common.files import replace_file
 from ..plugin_utils._common.results import Result
 from ..plugin_utils._records.parser import parse, require_keys
 from ..plugin_utils._roles.rolling.batch import Batch
@@ -62,7 +63,12 @@ class ActionModule(OwnHostAction):
         results = kept.get("results", {})
         if wanted[0] not in results:
             results[wanted[0]] = self._run_steps(wanted, progress)
-            path.write_text(json.dumps({"progress": asdict(progress), "results": results}), "utf-8")
+            try:
+                replace_file(path, json.dumps({"progress": asdict(progress), "results": results}), 0o600)
+            except OSError as error:
+                # By default this folder is on the disk of the state file. The summary must not need room there.
+                if wanted != ["stop"]:
+                    return {"failed": True, "msg": f"{path} cannot be written: {error.strerror}."}
         return {**self._module_warnings_and_diff, **results[wanted[0]]}
 
     def _run_steps(self, wanted: Sequence[str], progress: Progress) -> dict[str, Any]:
@@ -80,7 +86,7 @@ class ActionModule(OwnHostAction):
             must_restart=[host for host, began_s in chosen_in.items() if began_s == self.start["began_s"]],
         )
         lost = [host for host in hosts if host not in self.variables["ansible_play_batch"]]
-        steps.note_hosts(lost, {host: it.get(TASK_FAILURES) or {} for host, it in hosts.items()})
+        steps.note_hosts(lost, {host: self.mask(it.get(TASK_FAILURES) or {}) for host, it in hosts.items()})
         if wanted == ["stop"]:
             return steps.record_stop()
         try:

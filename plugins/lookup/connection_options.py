@@ -50,7 +50,7 @@ from typing import Any
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
-from ..plugin_utils._guard.resolver import OptionError, resolver_of
+from ..plugin_utils._guard.resolver import OptionError, resolver_of, secrets_of
 from ..plugin_utils._guard.variables import Variables
 
 
@@ -62,6 +62,7 @@ class LookupModule(LookupBase):
         del options
         try:
             resolver = resolver_of(Variables(self._templar, variables))
-            return resolver.secrets(os.environ) if "secrets" in terms else [resolver.connection(os.environ)]
+            connection = resolver.connection(os.environ)
+            return secrets_of(connection, os.environ) if "secrets" in terms else [connection]
         except OptionError as error:
             raise AnsibleLookupError(str(error)) from None

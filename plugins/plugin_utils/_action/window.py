@@ -21,18 +21,19 @@ from typing import Any, Callable
 from ansible.plugins.action import ActionBase
 
 from ...module_utils._input import addresses
+from ...module_utils._input.secrets import Mask
 from ...module_utils._input.times import in_utc
 from .._common.display import quiet
 from .._common.files import replace_file
 from .._common.results import Result
-from .._guard.resolver import resolver_of
+from .._guard.resolver import resolver_of, secrets_of
 from .._guard.variables import Variables, evaluate
 from .._records.move import Move, read_move
 from .._records.parser import require_keys
 from .._roles import history_file
 from .._roles.commands import Invocation, failback, failback_answers, resume
 from .._roles.history import Author, record
-from .._roles.window import OPTIONAL_KEYS, judge, labelled, read_window, verdict_lines
+from .._roles.window import OPTIONAL_KEYS, judge, labelled, masked, read_window, verdict_lines
 from .invocation import InvocationReader, failback_options, render_or_warn
 from .terminal import Terminal
 
@@ -65,7 +66,12 @@ class WindowAction(ActionBase):
     @functools.cached_property
     def description(self) -> Result:
         """The option ``window``, in which the role describes its run."""
-        return dict(require_keys(self._task.args["window"], ("role", "guard"), OPTIONAL_KEYS))
+        return dict(masked(require_keys(self._task.args["window"], ("role", "guard"), OPTIONAL_KEYS), self.mask))
+
+    @functools.cached_property
+    def mask(self) -> Mask:
+        """Hides the secrets of the connection to the servers."""
+        return Mask(secrets_of(self.connection_options, os.environ))
 
     @property
     def guard(self) -> Result:

@@ -28,7 +28,7 @@ from .._common.containers import with_plain_containers
 from .._common.text import listed
 from .._common.variables import CHECK_ROLES
 from .catalog import COMMON_ROLE_OPTIONS, ROLES, move_options, own_specs, specs
-from .resolver import Found, OptionError, Resolver, is_secret
+from .resolver import Found, OptionError, Resolver, is_secret, secrets_of
 
 READ_LATE = frozenset(
     {"delegate_to", "run_once", "python_interpreter", "baseline", "services", "packages", "reboot_timeout"}
@@ -115,7 +115,7 @@ class Reader:
             ):
                 raise OptionError(_blank_override_message(f"{role}_{option}"))
             # These options are shown and registered. The tasks that run a command read it themselves.
-            options[option] = Mask(self.resolver.secrets(os.environ))(options[option])
+            options[option] = Mask(secrets_of(self.resolver.connection(os.environ), os.environ))(options[option])
         found = {
             inner: self._check_role_options(inner, role, options) for inner in ROLES[role].runs if inner in CHECK_ROLES
         }

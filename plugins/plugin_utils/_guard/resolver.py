@@ -126,19 +126,17 @@ class Resolver:
                 found[name] = str(value) if option.type in ("str", "path") else value
         return {**found, "sentinels": everyone} if (everyone := self.variables.value(ALL_SENTINELS)) else found
 
-    def secrets(self, environment: Mapping[str, str]) -> list[str]:
-        """Return the strings to mask in output: the passwords, and the secret names of renamed Redis commands."""
-        given = self.connection(environment)
-        passwords = (
-            value
-            for name, option in OPTIONS.items()
-            if name.endswith("_password")
-            for value in (given.get(name), environment.get(option.environment))
-        )
-        renamed = given.get("renamed_commands")
-        return [
-            str(value) for value in (*passwords, *(renamed.values() if isinstance(renamed, Mapping) else ())) if value
-        ]
+
+def secrets_of(connection: Mapping[str, Any], environment: Mapping[str, str]) -> list[str]:
+    """Return the strings to mask in output: the passwords, and the secret names of renamed Redis commands."""
+    passwords = (
+        value
+        for name, option in OPTIONS.items()
+        if name.endswith("_password")
+        for value in (connection.get(name), environment.get(option.environment))
+    )
+    renamed = connection.get("renamed_commands")
+    return [str(value) for value in (*passwords, *(renamed.values() if isinstance(renamed, Mapping) else ())) if value]
 
 
 def resolver_of(variables: Source) -> Resolver:

@@ -13,6 +13,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
+from ...module_utils._input.secrets import Mask
 from ...module_utils._model.error_table import ERRORS
 from .._common.results import Result, unless_skipped
 from .._common.text import clean
@@ -31,6 +32,7 @@ OPTIONAL_KEYS = (
     *("state", "stores_state", "can_resume", "is_late"),
 )
 """What a role may say of its run, besides ``role`` and ``guard``."""
+_MESSAGES = ("msg", "failure", "hook_warnings", "notes", "task")
 
 
 @dataclass(frozen=True)
@@ -63,6 +65,7 @@ class Window:
     is_open_ended: bool = False
     hosts: tuple[str, ...] = ()
     done: tuple[str, ...] = ()
+    in_hand: tuple[str, ...] = ()
     visits: tuple[Result, ...] = ()
     servers: tuple[Outcome, ...] = ()
     has_unsure_roles: bool = False
@@ -132,10 +135,23 @@ def read_window(description: Result, master_name: str = "", check_mode: bool = F
         is_open_ended=any(not {"masters", "outcome", "error"} & result.keys() for result in results),
         hosts=tuple(state.get("hosts") or ()),
         done=tuple(state.get("done") or ()),
+        in_hand=tuple(state.get("in_hand") or ()),
         visits=tuple(state.get("visits") or ()),
         servers=tuple(parse(Outcome, row) for row in state.get("servers") or ()),
         has_unsure_roles=bool(state.get("has_unsure_roles")),
     )
+
+
+def masked(value: Any, mask: Mask, key: str = "") -> Any:
+    """Return a role's description of its run without secrets in its messages, which may quote a task of the user.
+
+    Names and addresses stay as they are, because the failback is made from them.
+    """
+    if isinstance(value, Mapping):
+        return {name: masked(part, mask, name) for name, part in value.items()}
+    if isinstance(value, (list, tuple)):
+        return [masked(part, mask, key) for part in value]
+    return mask(value) if key in _MESSAGES else value
 
 
 def failure_of(cause: Any) -> str:
@@ -206,7 +222,12 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
 
 
 def _outcome(moves: Sequence[Move], window: Window) -> str:
-    touched = window.visits or window.changed or any(move.changed and move.outcome != "planned" for move in moves)
+    touched = (
+        window.visits
+        or window.in_hand
+        or window.changed
+        or any(move.changed and move.outcome != "planned" for move in moves)
+    )
     if window.failure:
         return "stopped" if touched or window.is_open_ended else "refused"
     if window.check_mode:

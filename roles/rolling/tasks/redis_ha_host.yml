@@ -150,7 +150,7 @@
       vars:
         __window: "{{ __rolling_run | combine(__rolling_window) }}"
         __rolling_window:
-          state: "{{ rolling_result.state if rolling_result.stage else {} }}"
+          state: "{{ rolling_result.state }}"
           failure: "{{ rolling_result.msg or __rolling_failure }}"
           artifact: "{{ rolling_result }}"
           can_resume: true

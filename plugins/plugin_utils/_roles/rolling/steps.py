@@ -51,6 +51,7 @@ STAGES = {
     "after": "in rolling_after_tasks",
     "takeover": "after its maintenance",
     "uncordon": "while trying to lift its cordon",
+    "state": "while recording its progress",
 }
 """Stage at which the maintenance of a host can stop -> how the message names it."""
 
@@ -303,7 +304,7 @@ class Steps:
     def record_stop(self) -> dict[str, Any]:
         """Write to the state file where the run has stopped, and return the role's result.
 
-        It has no stage and no message if no step has failed, for example because that file cannot be written.
+        It has no stage and no message if the failure was not that of a step.
         """
         stage, message = self.progress.stage, ""
         try:
@@ -313,7 +314,8 @@ class Steps:
             return {"state": {}, "done": [], "left": [], "stage": "look", "msg": message}
         left = [host for host in record.hosts if host not in record.done]
         if stage:
-            record = record if stage in ("late", "look") else self._with_visit(record, f"stopped {STAGES[stage]}")
+            is_untouched = stage in ("late", "look") or (stage == "state" and not record.in_hand)
+            record = record if is_untouched else self._with_visit(record, f"stopped {STAGES[stage]}")
             # If this fails too, the error to report is still the one that came before.
             self.store(record.as_result())
             message = (
@@ -413,8 +415,7 @@ class Steps:
             self._save(replace(self.record, cordoned=hosts))
 
     def _save(self, record: Record) -> None:
-        if failure := self.store(record.as_result()):
-            raise StopError(failure)
+        self._stop_if("state", self.store(record.as_result()))
         self.record = record
 
     def _with_moves(self, rows: Sequence[Move]) -> Record:

@@ -153,6 +153,34 @@ def test_switchovers_from_state_file_are_added_to_history_once():
     assert "cannot be written" in act(RecordMoves, "rolling", state=state, options={"state_file": "no/state"})["msg"]
 
 
+@pytest.mark.parametrize(
+    ("role", "said"),
+    [
+        ("rolling", {"failure": "no hunter2", "artifact": {"msg": "no hunter2"}}),
+        (
+            "drain",
+            {"failure": {"results": [{"failed": True, "msg": "no hunter2"}]}, "results": [{"masters": [moved()]}]},
+        ),
+        ("failover", {"failure": "no hunter2", "result": moved(msg="no hunter2"), "hook_warnings": ["hunter2"]}),
+    ],
+)
+def test_password_in_message_of_failed_task_is_masked_in_all_that_is_written(role, said):
+    ended = act(CloseWindow, role, said)
+    written = [Path(path).read_text() for path in (*ended["files"].values(), "moves.jsonl")]
+    assert (len(written), "no ********" in ended["failure"]) == (3, True)
+    assert "hunter2" not in str([ended, written])
+
+
+def test_password_that_is_part_of_an_address_leaves_the_failback_whole():
+    ended = drain(moved(old="redis-a:1"), connection={**CONNECTION, "redis_password": "redis"})
+    assert json.loads(words(ended)[-1]) == {"move_back_targets": {"shop": "redis-a:1"}}
+
+
+def test_run_that_has_begun_a_host_is_stopped_and_not_refused():
+    said = {"state": {"hosts": ["a"], "in_hand": ["a"]}, "failure": "disk full"}
+    assert "outcome   stopped" in act(CloseWindow, "rolling", said)["msg"]
+
+
 def test_failback_command_keeps_connection_arguments_and_reverses_target():
     Path("hosts").touch()
     Path("pw").touch()

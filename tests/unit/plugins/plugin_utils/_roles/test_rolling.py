@@ -1001,13 +1001,23 @@ def test_state_file_is_saved_before_and_after_drain() -> None:
 
 @pytest.mark.parametrize(
     ("fails_at", "stage"),
-    [*enumerate(["look", "look", "", "cordon", "drain", "", "wait", "postcheck"]), (9, "uncordon"), (10, "")],
+    [
+        *enumerate(["look", "look", "state", "cordon", "drain", "state", "wait", "postcheck"]),
+        (9, "uncordon"),
+        (10, "state"),
+    ],
 )
 def test_host_maintenance_stops_at_first_failed_step(fails_at: int, stage: str) -> None:
     """Only the result of a drain is still stored."""
     failed = Visit(fails_at=fails_at)
     assert failed.calls == ALL_CALLS[: fails_at + 1 + (fails_at == 4)]
     assert (failed.stopped["stage"], failed.stopped["done"]) == (stage, [])
+
+
+@pytest.mark.parametrize(("fails_at", "moves", "visits"), [(2, 0, 0), (5, 2, 1), (10, 2, 1)])
+def test_stop_at_a_full_disk_keeps_the_switchovers_that_were_made(fails_at: int, moves: int, visits: int) -> None:
+    state = Visit(fails_at=fails_at).stopped["state"]
+    assert (len(state.get("moves", ())), len(state.get("visits", ()))) == (moves, visits)
 
 
 @pytest.mark.parametrize(("stage", "calls"), [("before", 2), ("maintenance", 6), ("after", 9)])
