@@ -17,7 +17,7 @@ from ansible.errors import AnsibleError
 from ..module_utils._input.secrets import printable
 from ..module_utils._model.notes import warnings_of
 from ..module_utils._model.wording import counted
-from ..plugin_utils._action import last_words
+from ..plugin_utils._action import last_words, rolling_lock
 from ..plugin_utils._action.report import artifact_of, name_with_host, save
 from ..plugin_utils._action.window import WindowAction
 from ..plugin_utils._common.text import inert, listed
@@ -80,6 +80,8 @@ class ActionModule(WindowAction):
         # A play that has not asked for a report does not fail for the lack of one.
         is_wanted = self._has_one_master or given["directory"] != own_specs("report")["directory"]["default"]
         problems = [no_report * is_wanted, self._write_history(verdict, found, files), self._write_final_state()]
+        if self.author.role == "rolling":
+            rolling_lock.release()
         headline = pages.get("headline", "")
         lines = [
             *self._summary_lines(verdict, result, headline),

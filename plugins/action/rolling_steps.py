@@ -61,15 +61,15 @@ class ActionModule(OwnHostAction):
             batch = parse(Batch, require_keys(self.value_of("__rolling_batch"), Batch.__annotations__))
             progress, kept = Progress(batch, self.value_of("__rolling_state")), {}
         results = kept.get("results", {})
-        if wanted[0] not in results:
-            results[wanted[0]] = self._run_steps(wanted, progress)
+        if (key := " ".join(wanted)) not in results:
+            results[key] = self._run_steps(wanted, progress)
             try:
                 replace_file(path, json.dumps({"progress": asdict(progress), "results": results}), 0o600)
             except OSError as error:
                 # By default this folder is on the disk of the state file. The summary must not need room there.
                 if wanted != ["stop"]:
                     return {"failed": True, "msg": f"{path} cannot be written: {error.strerror}."}
-        return {**self._module_warnings_and_diff, **results[wanted[0]]}
+        return {**self._module_warnings_and_diff, **results[key]}
 
     def _run_steps(self, wanted: Sequence[str], progress: Progress) -> dict[str, Any]:
         """Run the steps, which change ``progress``. Return the result of the task."""

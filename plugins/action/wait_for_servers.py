@@ -5,6 +5,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from typing import Any
+
 from ..module_utils._ansible.argspec import SERVERS
 from ..module_utils._wait.servers import ServersWait, gave_up
 from ..plugin_utils._action.polling import PollingAction
@@ -18,3 +21,7 @@ class ActionModule(PollingAction):
     wait = ServersWait
     gave_up = staticmethod(gave_up)
     gathered = ("second_masters",)
+
+    def is_end(self, seen: Mapping[str, Any], first: bool) -> bool:
+        """Starting the watcher of a rolling maintenance takes one run of the module."""
+        return "watcher_file" in seen or super().is_end(seen, first)

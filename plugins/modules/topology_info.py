@@ -32,6 +32,10 @@ options:
     description:
       - Name of the master in Sentinel. If omitted or empty, every master that the named Sentinels monitor is shown.
     type: str
+  _lock:
+    description:
+      - Internal to the role rolling, and may change in any release. Also takes the lock of a rolling maintenance.
+    type: dict
 seealso:
   - module: redis_ha.sentinel.health_check
   - module: redis_ha.sentinel.failover
@@ -456,8 +460,10 @@ from ..module_utils._ansible.answers import OF_TOPOLOGY
 from ..module_utils._ansible.argspec import TOPOLOGY
 from ..module_utils._ansible.module import run_module
 from ..module_utils._client.pool import ConnectionPool
+from ..module_utils._client.rolling_lock import Claim, hold
 from ..module_utils._client.snapshots import take_snapshot, take_snapshots, watched_masters
 from ..module_utils._info.output import deployment_view, require_master
+from ..module_utils._model.identity import own_nodes
 
 
 def show(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
@@ -467,13 +473,18 @@ def show(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
         snapshot = take_snapshot(pool, wanted)
         require_master(snapshot)
         return {"changed": False, "masters": {wanted: deployment_view(snapshot)}}
-    snapshots = take_snapshots(pool, watched_masters(pool))
-    return {"changed": False, "masters": {name: deployment_view(snapshot) for name, snapshot in snapshots.items()}}
+    claim = Claim(**module.params["_lock"]) if module.params["_lock"] else None
+    snapshots = {} if claim and claim.groups else take_snapshots(pool, watched_masters(pool))
+    result = {"changed": False, "masters": {name: deployment_view(snapshot) for name, snapshot in snapshots.items()}}
+    if claim:
+        groups = claim.groups or [[str(node.address) for node in own_nodes(it)] for it in snapshots.values()]
+        result["_lock"] = {"groups": groups, "is_leased": hold(pool, claim, groups)}
+    return result
 
 
 def main() -> None:
     """Entry point."""
-    run_module(TOPOLOGY, show, answer=OF_TOPOLOGY)
+    run_module({**TOPOLOGY, "_lock": {"type": "dict"}}, show, answer=OF_TOPOLOGY)
 
 
 if __name__ == "__main__":

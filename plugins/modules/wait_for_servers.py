@@ -54,6 +54,11 @@ options:
         O(redis_ha.sentinel.failover#module:rewrite_config).
     type: bool
     default: true
+  _watch:
+    description:
+      - Internal to the role rolling, and may change in any release. The C(nodes) to watch while they restart. With
+        C(file), report what their watcher has seen. Without it, start the watcher instead of waiting.
+    type: dict
 seealso:
   - module: redis_ha.sentinel.drain
   - module: redis_ha.sentinel.wait_for_replicas
@@ -157,6 +162,7 @@ from ..module_utils._client.second_master import demote
 from ..module_utils._client.snapshots import take_snapshots, watched_masters
 from ..module_utils._model.errors import LinkError, RefusedError
 from ..module_utils._model.snapshot import Snapshot
+from ..module_utils._restart.main import begin_watch, end_watch
 from ..module_utils._wait.deadline import ATTEMPTS
 from ..module_utils._wait.replicas import attempts
 from ..module_utils._wait.second_masters import CHANGES_OF_ROLE, second_masters
@@ -205,7 +211,9 @@ def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
 
     With ``demote``, a node that has come back as a second master is made a replica.
     """
-    expected = expected_servers(module.params["expected"])
+    expected, watch = expected_servers(module.params["expected"]), module.params["_watch"]
+    if watch and "file" not in watch:
+        return {**NOTHING, **begin_watch(pool, module.params["rewrite_config"], module.params["timeout"], **watch)}
     try:
         names = list(expected) or watched_masters(pool)
     except RefusedError as error:
@@ -219,18 +227,21 @@ def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
         awaited = expected.get(name) or everything(snapshot)
         rows += missing(snapshot, awaited, module.params["max_lag_bytes"])
         samples.update(with_login_errors(pool, snapshot.master_address, attempts(snapshot, awaited.nodes)))
+    watched = end_watch(pool, snapshots, module.params["rewrite_config"], not rows, **watch) if watch else {}
     strays = [
         (name, node, master)
         for name, servers in expected.items()
         for node, master in second_masters(snapshots[name], servers.nodes).items()
+        if str(node) not in watched.get("returns", ())
     ]
     demoted = [
         Missing(name, str(node), f"came back as a master, and was made a replica of {master}", WAIT_REMEDY)
         for name, node, master in (strays if module.params["demote"] and not module.check_mode else ())
         if demote(pool.node(node), master, CHANGES_OF_ROLE, module.params["rewrite_config"])
     ]
-    found = {"changed": bool(demoted), "second_masters": [str(node) for _name, node, _master in strays]}
-    return {**seen(snapshots, [*demoted, *rows]), **found, **({ATTEMPTS: samples} if samples else {})}
+    is_changed = watched.pop("changed", False) or bool(demoted)
+    found = {"changed": is_changed, "second_masters": [str(node) for _name, node, _master in strays]}
+    return {**seen(snapshots, [*demoted, *rows]), **found, **watched, **({ATTEMPTS: samples} if samples else {})}
 
 
 def seen(snapshots: Mapping[str, Snapshot], rows: list[Missing]) -> dict[str, Any]:

@@ -50,6 +50,7 @@ KEYS = {
     "rolling/main __rolling_looks": LOOKS,
     "rolling/main __rolling_seen_at_the_end": INPUT_KEYS["rolling_give_back"],
     "rolling/main __rolling_batch": Batch.__annotations__,
+    "rolling/main __rolling_servers": ["servers", "unmatched_pids"],
     "rolling/main __rolling_start": ["name", "planner", "options", "began_s"],
     "rolling/main __rolling_edit_names": re.findall(r"__rolling_action: (\w+)", ROLLING_TASKS),
     "rolling/main _health": ["master_names", "phase", "patience_s"],
@@ -72,7 +73,7 @@ INLINE = {
     "precheck": "error, failed",
     "recover": "artifact, masters",
     "replace_host": "failed",
-    "rolling": "failure, looks answers, msg, msg error, options",
+    "rolling": "failure, looks answers, maintained, msg, msg error, options",
 }
 """The keys of the dictionaries that stand inside a template."""
 

@@ -123,6 +123,7 @@ SERVERS: dict[str, dict[str, Any]] = {
     "expected": {"type": "dict", "default": {}},
     "demote": {"type": "bool", "default": False},
     "rewrite_config": {"type": "bool", "default": True},
+    "_watch": {"type": "dict"},
     **WAITING,
 }
 """The options of ``wait_for_servers`` alone."""

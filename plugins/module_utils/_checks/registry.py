@@ -79,8 +79,9 @@ SUBJECTS = (
 
 CHECKS = {name: it.spec for name, it in sorted(DECLARED.items())}
 """Every check, by name."""
-WAIVABLE = frozenset({*CHECKS, "marker", "master_settled", "replica_in_sync", "sentinel_agrees"})
-"""The names that a waiver may have: those of the checks, and of what the role postcheck waits for."""
+_OF_HOSTS = ("host_login", "dir_writable")
+WAIVABLE = frozenset({*CHECKS, "marker", "master_settled", "replica_in_sync", "sentinel_agrees", *_OF_HOSTS})
+"""The names that a waiver may have: those of the checks, of what postcheck waits for, and of what rolling looks at."""
 
 
 def in_phase(phase: str) -> list[Declared]:

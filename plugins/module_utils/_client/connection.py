@@ -296,6 +296,11 @@ class Client:
         self.query("CLIENT", "SETNAME", name)
         self._name = name
 
+    def wait_until_closed(self, timeout_s: float) -> None:
+        """Return as soon as the server closes this open and idle connection, or after ``timeout_s``."""
+        with contextlib.suppress(redis_errors.RedisError, OSError):
+            self._connection.can_read(timeout_s)
+
     def close(self) -> None:
         """Close the connection. The next command opens a new one."""
         connection, self._connection, self._unread = self._connection, None, False

@@ -9,6 +9,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import contextlib
+import functools
 import socket
 import time
 from collections.abc import Iterable, Mapping
@@ -116,6 +117,17 @@ class ConnectionPool:
         A transaction can stay open on it while other commands go over the first.
         """
         return self._client("spare", address, self.options.node_access)
+
+    def before_login(self, address: Address, timeout_s: float) -> tuple[Client, list[tuple[object, ...]]]:
+        """Return a new client of a data node, which the caller must close, and the command with which it logs in.
+
+        Sending that in one write with the first commands saves a round trip.
+        """
+        access, endpoint = self.options.node_access, self.reachable(address)
+        opener = functools.partial(open_connection, endpoint, Access(tls=access.tls), timeout_s)
+        login = ("AUTH", *filter(None, [access.username]), access.password or "")
+        client = Client(address, opener, timeout_s, access, self.options.renamed_commands)
+        return client, [login] if access.username or access.password else []
 
     def _client(self, kind: str, address: Address, access: Access) -> Client:
         if (kind, address) not in self._clients:

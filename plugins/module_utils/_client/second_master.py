@@ -8,7 +8,7 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from contextlib import suppress
 
 from .._model.address import Address
@@ -21,7 +21,13 @@ from .connection import KILL_CLIENTS, Client
 from .views import ask_node_and_settings
 
 
-def demote(client: Client, master: Address, unless_it_ran: Collection[str], rewrite: bool) -> bool:
+def demote(
+    client: Client,
+    master: Address,
+    unless_it_ran: Collection[str],
+    rewrite: bool,
+    unfence: Sequence[tuple[object, ...]] = (),
+) -> bool:
     """End a split brain: make the node of ``client`` a replica of ``master``, and disconnect its clients.
 
     Return whether the node was demoted. If not, Sentinel demotes it later.
@@ -32,6 +38,7 @@ def demote(client: Client, master: Address, unless_it_ran: Collection[str], rewr
         unless_it_ran: Leave the node alone if it has run one of these commands (in lower case). They show that somebody
             made it a master on purpose.
         rewrite: Whether the node saves its role, provided that it could still start afterwards.
+        unfence: The commands that lift the node's fence, once its clients are gone and before it saves its settings.
     """
     try:
         if parse_commands(str(client.query("INFO", "commandstats"))).intersection(unless_it_ran):
@@ -42,7 +49,7 @@ def demote(client: Client, master: Address, unless_it_ran: Collection[str], rewr
         return False
     with suppress(ServerError):
         if rewrite:
-            rewrite_config(client, *KILL_CLIENTS)
+            rewrite_config(client, *KILL_CLIENTS, *unfence)
         else:
-            client.query_many([*KILL_CLIENTS], keep_errors=True)
+            client.query_many([*KILL_CLIENTS, *unfence], keep_errors=True)
     return True

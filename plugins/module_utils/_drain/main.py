@@ -50,7 +50,7 @@ MAX_PREPARED = 16
 Each costs about ten connections, and a killed drain leaves their priorities for the next run to restore.
 """
 
-STALE_SNAPSHOT_ERRORS = ("master_changed", "failover_started", "target_cordoned")
+STALE_SNAPSHOT_ERRORS = ("master_changed", "failover_started", "target_cordoned", "target_in_maintenance")
 """Errors that show that the shared snapshot is out of date: the master was moved, or a replica cordoned.
 
 The move is tried again with a new one.

@@ -15,7 +15,7 @@ from .._checks.takeover.data import SKIPPED_WRITES
 from .._model.finding import CRITICAL
 from .._model.hints import ACCEPT_LOSS
 from .._plan.candidate import HARMS_AS_MASTER
-from .._state.eligibility import assess_replicas, reason_remedy
+from .._state.eligibility import assess_for_switchover, assess_replicas, reason_remedy
 
 
 def list_promotion_blockers(context: CheckContext) -> list[dict[str, str]]:
@@ -26,7 +26,7 @@ def list_promotion_blockers(context: CheckContext) -> list[dict[str, str]]:
     """
     snapshot, max_lag_bytes = context.snapshot, context.thresholds.max_lag_bytes
     rows = []
-    for replica in assess_replicas(snapshot, max_lag_bytes):
+    for replica in assess_for_switchover(snapshot, max_lag_bytes):
         if replica.priority == 0:
             continue
         address = replica.address

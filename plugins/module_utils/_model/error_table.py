@@ -439,6 +439,15 @@ SECTIONS = (
                 "600 s; with 0, never). To release that dead run's lock now, send CLIENT KILL ID {connection} to "
                 "{node}.",
             ),
+            "another_maintenance": Row(
+                "Another [rolling maintenance](../guides/rolling-maintenance.md#one-run-at-a-time) of these nodes is "
+                "running.",
+                "Wait until it has ended, or stop it. Then run the same command again.",
+            ),
+            "target_in_maintenance": Row(
+                "A rolling maintenance may take the replica down at any moment, so it must not be promoted.",
+                "Wait until the maintenance of its host has ended, or name another target.",
+            ),
             "repair_failed": Row(
                 "A temporary setting could not be restored, or a replica could not be pointed at the master.",
                 _SET_BY_HAND,

@@ -16,6 +16,7 @@ from dataclasses import dataclass, field
 from typing import Callable, NamedTuple
 
 from .replies import ClientRow, parse_client_list
+from .rolling_lock import maintained_nodes
 
 Fingerprint = Callable[[str], str]
 
@@ -56,7 +57,8 @@ class Clients(NamedTuple):
     ``highest_database`` is the highest database that an application has selected.
 
     ``of_sentinels`` has the ACL users that Sentinels log in with. ``rows`` has one entry for each application
-    connection. ``replica_hosts`` has the addresses from which replicas connect.
+    connection. ``replica_hosts`` has the addresses from which replicas connect, and ``maintained`` the nodes that a
+    rolling maintenance may take down at any moment.
     """
 
     by_user: Mapping[str, int]
@@ -65,6 +67,7 @@ class Clients(NamedTuple):
     of_sentinels: frozenset[str] = frozenset()
     rows: tuple[ClientRow, ...] = ()
     replica_hosts: frozenset[str] = frozenset()
+    maintained: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True)
@@ -142,6 +145,7 @@ def parse_clients(text: str, own_id: object) -> Clients:
         highest_database=max((row.database for row in applications), default=0),
         of_sentinels=frozenset(row.user for row in others if row.is_sentinel),
         rows=applications,
+        maintained=maintained_nodes(others),
         replica_hosts=frozenset(row.host for row in others if "S" in row.flags),
     )
 

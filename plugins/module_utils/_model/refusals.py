@@ -95,6 +95,11 @@ def _count(value: str, name: str) -> int:
     return int(found[1]) if found else 0
 
 
+def is_write(command: str) -> bool:
+    """Return whether a command, in lower case, is one of the common writes."""
+    return _WRITES.fullmatch(command) is not None
+
+
 def may_write(row: ClientRow) -> bool:
     """Return whether a connection is an application's, and not a subscriber."""
     return row.is_application and not row.is_subscriber
@@ -102,7 +107,7 @@ def may_write(row: ClientRow) -> bool:
 
 def writers(rows: Iterable[ClientRow], refused: Collection[str] = ()) -> list[ClientRow]:
     """Return the application connections whose last command was a write, or one of the commands in ``refused``."""
-    return [row for row in rows if may_write(row) and (row.command in refused or _WRITES.fullmatch(row.command))]
+    return [row for row in rows if may_write(row) and (row.command in refused or is_write(row.command))]
 
 
 def senders(rows: Collection[ClientRow], commands: Collection[str]) -> list[ClientRow]:

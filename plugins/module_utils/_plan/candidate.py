@@ -30,15 +30,22 @@ from .._model.strategy import PromotedBy, Promoter
 from .._model.versions import can_copy, unknown_format
 from .._model.wording import joined
 from .._state.commands import SETTING_COMMANDS, is_reachable, may
-from .._state.eligibility import REFUSES_WRITES, Eligibility, assess_replicas, reason_remedy, skipped_writes
+from .._state.eligibility import (
+    IN_MAINTENANCE,
+    REFUSES_WRITES,
+    Eligibility,
+    assess_for_switchover,
+    reason_remedy,
+    skipped_writes,
+)
 from .._state.hosts import require_known_hosts
 from .leader import eligible_leaders
 from .preference import preference_notes, shared_zone
 from .ranking import best_suited, may_lack_aof, must_await_aof, obstacles
 from .who_promotes import find_promoter
 
-HARMS_AS_MASTER = ("target_too_small", REFUSES_WRITES)
-"""Reason codes for replicas that can be promoted, but would then evict keys or reject writes."""
+HARMS_AS_MASTER = ("target_too_small", REFUSES_WRITES, IN_MAINTENANCE)
+"""Reason codes for replicas that can be promoted, but would then evict keys, reject writes or go down."""
 _UNLISTED = "is listed by no reachable Sentinel, so this run cannot choose it"
 
 
@@ -132,7 +139,7 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsub
     """
     if not request.in_drain:
         require_known_hosts([snapshot], request.prefer, "prefer")
-    eligibility = assess_replicas(snapshot, request.max_lag_bytes)
+    eligibility = assess_for_switchover(snapshot, request.max_lag_bytes)
     compared = {it.address: compare(snapshot, it.address) for it in eligibility}
     target, preference = _choose(snapshot, request, eligibility, compared)
     leaders = eligible_leaders(snapshot, target.address)

@@ -22,7 +22,7 @@ from .._model.notes import DIFFERS
 from .._model.request import Request
 from .._model.snapshot import NodeView, Snapshot
 from .._state.deployment_state import Situation, deployment_state
-from .._state.eligibility import Eligibility, assess_replicas, skipped_writes
+from .._state.eligibility import Eligibility, assess_for_switchover, skipped_writes
 from .preference import on_preferred_hosts, shared_zone
 
 
@@ -36,7 +36,7 @@ def obstacles(request: Request, comparison: Comparison) -> list[Check]:
 
 def equally_suited(snapshot: Snapshot, request: Request) -> tuple[Address, ...]:
     """Return the replica that would be promoted, followed by all replicas that rank equally."""
-    eligibility = assess_replicas(snapshot, request.max_lag_bytes)
+    eligibility = assess_for_switchover(snapshot, request.max_lag_bytes)
     allowed = [it for it in eligibility if not it.hidden and not snapshot.on_host(it.address, request.avoid)]
     compared = {it.address: compare(snapshot, it.address) for it in allowed}
     return tuple(it.address for it in best_suited(snapshot, request, allowed, compared)[0])

@@ -8,7 +8,8 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Collection
+from dataclasses import dataclass, replace
 
 from .._model.address import Address
 from .._model.condition import DENIES_ACCESS, Condition
@@ -34,6 +35,8 @@ CORDONED = "target_cordoned"
 
 Sentinel may still choose it as a last resort, so a switchover waits for it to catch up like any other replica.
 """
+IN_MAINTENANCE = "target_in_maintenance"
+"""The error code for a replica that a rolling maintenance may take down at any moment."""
 NO_EVICTION = "noeviction"
 NEARLY_FULL = 0.9
 """Above this fraction of ``maxmemory``, a server without eviction will soon refuse writes."""
@@ -149,6 +152,28 @@ def assess_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Eligibility]
     ]
     hidden = [_assess_hidden(snapshot, node, max_lag_bytes) for node in unlisted_replicas(snapshot)]
     return sorted([*listed, *hidden], key=lambda it: (it.priority, it.run_id.lower()))
+
+
+def assess_for_switchover(snapshot: Snapshot, max_lag_bytes: int) -> list[Eligibility]:
+    """Return ``assess_replicas`` with the replicas under maintenance ruled out, unless the master is down.
+
+    The checks do not ask this, because such a replica is healthy.
+    """
+    master = snapshot.node(snapshot.master_address)
+    clients = master.profile.clients if master and master.profile and not snapshot.master_is_down else None
+    reason = (IN_MAINTENANCE, "a rolling maintenance is working on its host")
+    return [
+        replace(it, own_reasons=(reason, *it.own_reasons))
+        if clients and is_among(snapshot, it.address, clients.maintained)
+        else it
+        for it in assess_replicas(snapshot, max_lag_bytes)
+    ]
+
+
+def is_among(snapshot: Snapshot, address: Address, nodes: Collection[str]) -> bool:
+    """Return whether ``nodes`` has this node by any address that the deployment knows it by."""
+    known = (address, *(it.address for it in snapshot.nodes), *(row.address for _view, row in snapshot.rows(address)))
+    return any(str(it) in nodes and snapshot.same(it, address) for it in known)
 
 
 def _assess_hidden(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> Eligibility:

@@ -11,14 +11,54 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 
 from .._model.address import Address
 from .._model.hold import is_held
+from .._model.profile import parse_commands
+from .._model.refusals import is_write
+from .._model.replies import parse_info
 from .._model.snapshot import NodeView, Snapshot
+from .._model.text_enum import TextEnum
 
 CHANGES_OF_ROLE = frozenset({"slaveof", "replicaof", "failover"})
 """A node that has run one of these commands since its start may have been promoted, and is left alone."""
+_NO_WRITES = re.compile(
+    r"(acl|client|cluster|command|config|latency|memory|module|script|sentinel|slowlog)(\|.*)?"
+    r"|auth|hello|select|ping|echo|quit|info|role|time|dbsize|lastsave|replconf|p?sync|multi|exec|discard|watch"
+    r"|eval(sha)?(_ro)?|publish|p?(un)?subscribe"
+    r"|h?m?get|hgetall|h?exists|type|p?ttl|[hsz]?scan|[hlx]len|[sz]card|[lxz]range|smembers|sismember|zscore"
+)
+"""What Sentinels, proxies, monitors and readers commonly send. The commands of a script have their own statistics."""
+
+
+class Return(TextEnum):
+    """How a node has come back from a restart, from the best case to the worst."""
+
+    REPLICA = "replica"
+    DEMOTED = "demoted"
+    """It was a second master, and was demoted before it took a write."""
+    UNSEEN = "unseen"
+    """It is not known whether it took a write as a second master."""
+    WAS_MASTER = "was_master"
+    """It was made the master after the watch had begun, and went down as the master."""
+    HELD = "held"
+    """It took a write as a second master, and a hold keeps its data."""
+    WRITTEN = "written"
+    """It took a write as a second master, and could not be held."""
+
+
+def has_taken_writes(everything: str) -> bool:
+    """Return whether a node has taken a write since its start, from its ``INFO all``.
+
+    The count of changes knows every command, but a save resets it, and it includes what the node has loaded from an
+    append-only file. With such a file, it counts only if the node has run a command that may write.
+    """
+    info, commands = parse_info(everything), parse_commands(everything)
+    is_changed = info.get("rdb_changes_since_last_save") != "0"
+    is_suspect = info.get("aof_enabled") != "1" or not all(map(_NO_WRITES.fullmatch, commands))
+    return any(map(is_write, commands)) or (is_changed and is_suspect)
 
 
 def second_masters(snapshot: Snapshot, expected: Iterable[Address]) -> dict[Address, Address]:

@@ -66,15 +66,22 @@ class OwnHostAction(WindowAction):
         services = services_now(parse(Look, self.variables.get("__rolling_host")), look)
         if look.maintenance == "upgrade" and look.facts.systemd:
             self._run_script("redis_ha_restart.sh", ["reload"])
+        units = sorted(set(look.facts.within.values()))
         for name in services:
             self.terminal.show(f"{self.variables['inventory_hostname']}: restarts {name}")
-            if failure := self._restart_unit(name, look) if look.facts.systemd else self._restart_service(name):
+            # A restart spreads to the units that are part of the service, but systemctl does not wait for those.
+            awaited = units if name == services[-1] else []
+            if (
+                failure := self._restart_unit(name, look, awaited)
+                if look.facts.systemd
+                else self._restart_service(name)
+            ):
                 return {"failed": True, "msg": failure}
         return {"changed": bool(services), "must_restart_in": look.has_default_services and self.start["began_s"]}
 
-    def _restart_unit(self, name: str, look: Look) -> str:
+    def _restart_unit(self, name: str, look: Look, awaited: Sequence[str]) -> str:
         def call(action: str) -> str:
-            answer = self._run_script("redis_ha_restart.sh", [action, name, look.facts.main.get(name, "")])
+            answer = self._run_script("redis_ha_restart.sh", [action, name, look.facts.main.get(name, ""), *awaited])
             return str(answer.get("stdout", f"failed {' '.join(str(answer.get('msg')).split())}"))
 
         return restart_unit(name, self.options["timeout"], call, self.terminal.show, time.monotonic)
@@ -105,7 +112,7 @@ class OwnHostAction(WindowAction):
             action.cleanup()
 
     def _ask_host(self, settings: Mapping[str, Any]) -> dict[str, Any]:
-        servers = {"servers": self.value_of("__rolling_servers")}
+        servers = dict(self.value_of("__rolling_servers"))
         return {**servers, **self._run_script("redis_ha_look.sh", questions(parse(Look, {**settings, **servers})))}
 
     def _lists(self, maintenance: str) -> dict[str, Any]:

@@ -29,7 +29,7 @@ from .._records.task import TaskResult
 from .._records.versions import is_known_as_older
 from .._terminal.moves import drill_lines
 from .checks import waived_for_a_move
-from .drill_units import unit_of, wrong_units
+from .drill_units import hits_another_server, unit_of, wrong_units
 from .history import read_history
 from .rolling.blocked_replicas import read_blockers
 
@@ -140,19 +140,29 @@ def refusal(run: DrillRun) -> str:
             f"{cause} Name the master's host in drill_host, or set redis_ha_address on that host to "
             f"{host_part(expected)}. Nothing was done."
         )
-    return _login_refusal(run) or _successor_refusal(run)
+    return _login_refusal(run) or _other_server_refusal(run) or _successor_refusal(run)
 
 
 def _successor_refusal(run: DrillRun) -> str:
-    """Refuse if the priorities make Sentinel promote a replica that a switchover would refuse."""
+    """Refuse if the priorities make Sentinel promote a replica that a switchover would refuse.
+
+    For a replica under maintenance it is enough that Sentinel may choose it.
+    """
     replicas = [it for it in run.precheck.snapshot.nodes if it.in_sync and it.address != run.old_master]
     best = min((it.replication.priority for it in replicas if it.replication.priority), default=None)
     heirs = {it.address for it in replicas if it.replication.priority == best}
     blockers = [it for it in read_blockers([run.precheck], run.precheck_waivers) if it.address in heirs]
-    if not heirs or heirs != {it.address for it in blockers}:
+    is_maintained = any(it.error == "target_in_maintenance" for it in blockers)
+    if not (is_maintained or (heirs and heirs == {it.address for it in blockers})):
         return ""
     causes = " ".join(f"{it.detail}. {it.remedy}" for it in blockers)
-    return f"Sentinel would promote a replica that cannot take over: {causes} Nothing was done."
+    return f"Sentinel {'may' if is_maintained else 'would'} promote a replica that cannot take over: {causes} Nothing was done."
+
+
+def _other_server_refusal(run: DrillRun) -> str:
+    if not hits_another_server((run.stop_command, run.start_command), run.master_pid, run.trial.raw.get("stdout", "")):
+        return ""
+    return f"The drill would disrupt the wrong server. Nothing was done. {_wrong_units(run)}"
 
 
 def _login_refusal(run: DrillRun) -> str:

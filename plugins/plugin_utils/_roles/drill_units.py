@@ -51,7 +51,14 @@ def _why_it_misses(command: str, pid: int, facts: Facts) -> str:
         return "systemctl does not work"
     if unit not in facts.service or unit in facts.stopped:
         return f"the unit {unit} is not running"
-    if pid and facts.main.get(unit, "") not in ("", str(pid)):
+    if pid and (unit in facts.other or facts.main.get(unit, "") not in ("", str(pid))):
         return f"the unit {unit} runs another server than the master"
     # A stop or start may spread to other units, as that of a target does. A signal never does.
     return f"the unit {unit} does not run the master" if within and command.startswith("systemctl kill") else ""
+
+
+def hits_another_server(commands: Iterable[str], pid: int, stdout: str) -> bool:
+    """Return whether a command would stop or signal a unit that runs another server, and not the master."""
+    facts = parse_lines(Facts, stdout)
+    units = (unit_of(command) for command in commands if not command.startswith("systemctl start"))
+    return bool(pid) and any(it in facts.other and facts.unit.get(it) != facts.within.get(str(pid)) for it in units)

@@ -22,6 +22,7 @@ from .._records.parser import parse
 from .._terminal.moves import master_lines
 from .rolling import servers
 from .rolling.servers import Outcome
+from .rolling.watch import lost_masters
 
 TOUCHED = ("done", "stopped")
 NO_MESSAGE = "The task failed without a message."
@@ -204,11 +205,11 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
     """Derive the overall outcome and headline of a role's run. ``earlier`` has the moves of interrupted runs."""
     own = [*window.recorded, *concerned(window.moves)]
     moves = (*earlier, *own)
-    second_masters = _second_masters(window)
+    harms = [lost_masters(_nodes_in_visits(window, "lost_masters")), _second_masters(window)]
     # The maintenance of a host that has failed may have cost writes, of which no switchover knows.
-    is_open_ended = window.is_open_ended or bool(second_masters or (window.failure and _hosts(window)))
+    is_open_ended = window.is_open_ended or any(harms) or bool(window.failure and _hosts(window))
     sentences = (
-        second_masters,
+        *harms,
         loss_warning(move.name for move in moves if move.may_have_lost),
         _reason(window) if _was_turned_down(window, own) else window.planned_loss,
         window.summary or _hosts(window),
@@ -251,10 +252,14 @@ def _reason(window: Window) -> str:
     return clean(window.failure.partition("\n")[0]).rstrip(".:") + "."
 
 
+def _nodes_in_visits(window: Window, key: str) -> list[str]:
+    return list(dict.fromkeys(str(node) for visit in window.visits for node in visit.get(key) or ()))
+
+
 def _second_masters(window: Window) -> str:
-    nodes = dict.fromkeys(str(node) for visit in window.visits for node in visit.get("second_masters") or ())
-    if not nodes:
-        return ""
+    if not (nodes := _nodes_in_visits(window, "second_masters")):
+        unseen = ", ".join(_nodes_in_visits(window, "unwatched"))
+        return unseen and f"The run could not watch {unseen} come back, so it cannot rule out a second master."
     return (
         f"{', '.join(nodes)} came back as a second master, and any writes that clients sent there are lost once the "
         "node resyncs. If it has not resynced yet, copy those writes from it now."

@@ -68,6 +68,7 @@
       when:
         - __drill_options.confirm
         - not __drill_guard.check_mode
+        - __drill_flow.refusal | length == 0
 
     - name: Verify that the drill can still begin
       ansible.builtin.import_tasks: refuse.yml

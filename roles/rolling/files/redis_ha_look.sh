@@ -3,12 +3,23 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 # Tells what a host has of the things that its maintenance needs, in lines of the form "WORD VALUE". It changes nothing.
-#     sh -s -- [servers "PID..." | service NAME | package NAME]... <redis_ha_look.sh
+#     sh -s -- [servers "PID..."] [service NAME | package NAME]... <redis_ha_look.sh
 export LC_ALL=C
 
 # If a server runs in a container, the PID that it reports may be another process on the host.
 is_server() { head -c 200 "/proc/$1/cmdline" 2>/dev/null | tr '\0' ' ' | cut -d' ' -f1 | grep -qE 'redis|valkey'; }
+processes_in() { grep -lsF "/$1.service" /proc/[0-9]*/cgroup | cut -d/ -f3; }
 property() { printf '%s\n' "$unit" | sed -n "s/^$1=//p"; }
+
+# Names the servers in a unit that are not among the given ones, by the PID that they report, also from a container.
+ask_others() {
+    for other in $(processes_in "$2"); do
+        tr '\0 ' '\n\n' 2>/dev/null <"/proc/$other/cmdline" | head -n 1 | grep -qE '(redis|valkey)[^/]*-(server|sentinel)[0-9.-]*$' || continue
+        awk -v ours=" $servers " -v name="$1" '
+            /^(Pid|PPid|NSpid):/ { if (index(ours, " " $NF " ")) is_ours = 1; if ($1 != "PPid:") pid = $NF }
+            END { if (pid && !is_ours) print "other", name, pid }' "/proc/$other/status" 2>/dev/null
+    done
+}
 
 # Like Ansible's module service, it accepts a unit of systemd or an init script. A masked unit cannot be restarted,
 # and neither can the init script of a removed package, which is no longer executable.
@@ -21,7 +32,9 @@ ask_service() {
         *) echo "systemd yes" ;;
     esac
     echo "service $1"
-    echo "unit $1 $(property Id | sed 's/\.service$//')"
+    id=$(property Id | sed 's/\.service$//')
+    echo "unit $1 $id"
+    [ -z "$id" ] || ask_others "$1" "$id"
     case $(property ActiveState)/$(property SubState) in inactive/* | failed/* | */auto-restart*) echo "stopped $1" ;; esac
     case $(property UnitFileState) in disabled | transient) echo "disabled $1" ;; esac
     main=$(property MainPID)
@@ -34,11 +47,11 @@ ask_service() {
 
 # Whether a unit runs nothing but the given servers, and the children with which they save their data.
 runs_only() {
-    grep -lsF "/$1.service" /proc/[0-9]*/cgroup | while read -r cgroup; do
-        process=${cgroup%/cgroup}
+    processes_in "$1" | while read -r member; do
+        process=/proc/$member
         parent=$(awk '/^PPid:/ { print $2 }' "$process/status" 2>/dev/null) || continue
         case " $2 " in
-            *" ${process#/proc/} "*) ;;
+            *" $member "*) ;;
             # A child that has just ended has no program.
             *" $parent "*) case $(readlink "$process/exe") in '' | "$(readlink "/proc/$parent/exe")") ;; *) exit 1 ;; esac ;;
             *) exit 1 ;;
@@ -48,6 +61,7 @@ runs_only() {
 
 # "within" names the unit in which a server runs. It is the server's "own" if a restart of it stops nothing else.
 ask_servers() {
+    servers=$1
     for pid in $1; do
         is_server "$pid" || continue
         name=$(sed -n 's|^[0-9]*:\(name=systemd\)\{0,1\}:.*/\([^/]*\)\.service\(/.*\)\{0,1\}$|\2|p' "/proc/$pid/cgroup" | head -n 1)
@@ -73,6 +87,7 @@ ask_package() {
 for address in $(hostname -I 2>/dev/null); do echo "address $address"; done
 [ "$(id -u)" = 0 ] || echo "user $(id -un)"
 if (: </dev/tty) 2>/dev/null; then echo "tty yes"; fi
+servers=
 while [ $# -ge 2 ]; do
     main=
     case $1 in servers) ask_servers "$2" ;; service) ask_service "$2" ;; package) ask_package "$2" ;; esac

@@ -32,23 +32,23 @@ is_reachable() {
         { [ "$(id -u)" = 0 ] || [ "$(id -u)" = "$(stat -L -c %u "$file")" ]; } && [ -z "$(lines 'sentinel[[:space:]]+monitor' "$file")" ]
 }
 
-# Whether the permissions of the file's folder let the node's user and groups write to it. With an ACL, the group's bits
-# are the most that it grants anybody. In a sticky folder, only the owner of a file may replace it.
+# Whether the permissions of a folder let the node's user and groups write to it. With an ACL, the group's bits are the
+# most that it grants anybody. In a sticky folder, only the owner of a file, the second argument, may replace it.
 may_write() {
-    awk -v folder="$(ls -dn "${file%/*}/")" -v owner="$(stat -c %u "$file")" '
+    awk -v folder="$(ls -dn "$1/")" -v owner="${2-}" '
         BEGIN { split(folder, it); at = it[1] ~ /[+]/ ? 6 : 9 }
         /^Uid:/ { user = $3 }
         /^(Gid|Groups):/ { for (i = 2; i <= NF; i++) if ($i == it[4]) at = 6 }
         END {
             if (user == it[3]) at = 3
-            exit user && (substr(it[1], at, 1) != "w" || (at != 3 && it[1] ~ /[tT]/ && user != owner))
+            exit user && (substr(it[1], at, 1) != "w" || (at != 3 && it[1] ~ /[tT]/ && owner != "" && user != owner))
         }' "/proc/$pid/status"
 }
 
 # Whether the node may not replace its file: it cannot write to the folder, or it sees a read-only or single mount.
 is_read_only() {
     seen=/proc/$pid/root${file%/*}/
-    ! may_write || { [ -d "$seen" ] && [ ! -w "$seen" ]; } || grep -qsF " $file " "/proc/$pid/mountinfo"
+    ! may_write "${file%/*}" "$(stat -c %u "$file")" || { [ -d "$seen" ] && [ ! -w "$seen" ]; } || grep -qsF " $file " "/proc/$pid/mountinfo"
 }
 
 # Whether we can write a role into a file that the node only reads.
@@ -80,7 +80,14 @@ overridden() {
         END { for (name in last) if (name in names && !(last[name] in saved)) print name }' | sort
 }
 
+# The node's dir is its working directory. Through /proc we see it with the node's mounts, which may be read-only.
+look_at_dir() {
+    is_here && [ -d "/proc/$pid/cwd/" ] || return 0
+    if [ -w "/proc/$pid/cwd/" ] && may_write "/proc/$pid/cwd"; then echo "can_save $file"; else echo "cannot_save $file"; fi
+}
+
 look() {
+    look_at_dir
     if is_here && is_read_only; then echo "read_only $file"; fi
     is_reachable || { echo "unreachable $file" && return; }
     if is_read_only && is_lendable; then echo "lendable $file"; fi

@@ -23,6 +23,8 @@
   block:
     - name: Query the Sentinels and the nodes
       redis_ha.sentinel.topology_info:
+        # From here on, no other rolling maintenance of these nodes can start.
+        _lock: "{{ omit if __rolling_guard.check_mode else {'maintained': []} }}"
       delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
       register: __rolling_topology

@@ -68,9 +68,9 @@
       vars:
         __rolling_action: put_back
 
-    - name: Wait for any append-only file that is being rewritten
+    - name: Wait for any append-only file that is being rewritten, and start to watch the nodes
       redis_ha.sentinel.rolling_steps:
-        steps: [wait_for_aof]
+        steps: [wait_for_aof, watch]
       throttle: 1
       delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
@@ -104,6 +104,11 @@
       become: false
       register: __rolling_visit
 
+    - name: Look at each node's dir, and copy redis.conf if there is something to undo
+      ansible.builtin.import_tasks: redis_ha_edits.yml
+      vars:
+        __rolling_action: look_or_copy
+
     # If the node may not write its redis.conf, the run has written the node's role there for the restart.
     - name: Lift the run's cordon, and restore a read-only redis.conf
       ansible.builtin.include_tasks: redis_ha_uncordon.yml
@@ -111,7 +116,7 @@
 
     - name: Record the host as done
       redis_ha.sentinel.rolling_steps:
-        steps: [release]
+        steps: [check_folders, release]
       throttle: 1
       delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false

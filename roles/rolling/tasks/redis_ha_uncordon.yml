@@ -2,14 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Copy redis.conf
-  ansible.builtin.import_tasks: redis_ha_edits.yml
-  vars:
-    __rolling_action: copy
-
 - name: Lift any cordon that the run has set
   redis_ha.sentinel.rolling_steps:
-    steps: [uncordon, put_back]
+    steps: [check_folders, uncordon, put_back]
   throttle: 1
   delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false

@@ -51,7 +51,9 @@ __rolling_looks:
   answers: "{{ __rolling_answers }}"
 # The plan, as the hosts read it.
 __rolling_plan: "{{ hostvars[__rolling_start.planner | default(inventory_hostname)].rolling_plan | default({}) }}"
-__rolling_servers: "{{ __rolling_plan.servers[inventory_hostname] }}"
+__rolling_servers:
+  servers: "{{ __rolling_plan.servers[inventory_hostname] }}"
+  unmatched_pids: "{{ __rolling_plan.unmatched_pids }}"
 
 # The calls of redis_ha_pending_edits.sh that the last step has asked for.
 __rolling_calls: "{{ __rolling_visit.calls | default([]) }}"
@@ -70,6 +72,7 @@ __rolling_batch:
   run_began_s: "{{ __rolling_start.began_s }}"
   began_at: "{{ __rolling_now }}"
   not_after: "{{ __rolling_of_the_run.not_after }}"
+  servers: "{{ ansible_play_batch | map('extract', __rolling_plan.servers) | flatten | map(attribute='address') | list }}"
   edits: "{{ __rolling_plan.edits }}"
   disabled: "{{ __rolling_plan.disabled }}"
 # Before ansible-core 2.19, an import in that file evaluates this again without the host's variables, hence the default.
@@ -82,6 +85,7 @@ __rolling_edit_names:
   look: Look at each node's redis.conf
   copy: Copy redis.conf, because saving a role would erase pending edits
   put_back: Restore redis.conf from its copy, with the node's new role
+  look_or_copy: Check that each node may still write to its dir
   copy_or_set_role: Copy redis.conf before a switchover, or else make sure that it names the master
 
 # The state and the results for the tasks that run after the last host.

@@ -81,12 +81,13 @@ def test_drill_names_the_masters_own_unit_and_the_printed_values_work(workspace)
         assert "may still be stopped" not in failed.message
 
         site.a.run("echo 'port 6390' >>/etc/redis/redis.conf; systemctl start redis-server")
-        dry = site.run_typed(f"{command} --check")
-        assert dry.succeeded, dry.stdout
-        (warning,) = plan_warnings(dry)
+        refused = site.run_typed(command)
+        assert refused.message.startswith("The drill would disrupt the wrong server."), refused.stdout
+        assert not refused.artifacts["redis_ha_drill"]["changed"]
+        (warning,) = plan_warnings(refused)
         assert "the unit redis-server runs another server than the master" in warning
         assert warning.endswith(values)
-        assert values in dry.stdout, "the screen shows them ready to paste"
+        assert values in refused.stdout, "the screen shows them ready to paste"
 
         run = site.run_typed(f"{command} {values} -e postcheck_poll_interval=0.5")
         assert run.succeeded, run.stdout

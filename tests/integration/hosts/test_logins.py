@@ -151,7 +151,7 @@ def test_restart_runs_if_the_users_first_tasks_open_the_host(site):
     assert "Warning: On redis-b, restart needs the host, but Ansible cannot log in" in plan_of(run)
 
 
-def test_login_that_ends_on_the_masters_machine_is_refused_unless_the_tasks_are_the_users(site):
+def test_login_that_ends_on_the_masters_machine_is_refused_unless_the_users_tasks_do_without_it(site):
     # The inventory cannot show it, because SSH's own configuration leads elsewhere.
     wrong = f"redis-b ansible_ssh_extra_args='-o HostName={site.a.address} -o ControlPath=none' "
     inventory = site.inventory.read_text().replace("redis-b ", wrong)
@@ -160,7 +160,10 @@ def test_login_that_ends_on_the_masters_machine_is_refused_unless_the_tasks_are_
     said = f"On redis-b, Ansible's login ends on the machine of the master {site.a.address}:6379"
     assert (refused.message.startswith(said), restarted_hosts(site, before)) == (True, [])
     own = {**RESTART_OF_B, "rolling_maintenance_tasks": task_file(site, "cloud.yml", {"debug": {}})}
-    run = site.run(ROLLING, own, inventory=inventory)
+    refused = site.run(ROLLING, own, inventory=inventory)
+    assert (refused.succeeded, refused.message.startswith(said)) == (False, True), refused.stdout
+    (waiver,) = re.findall(r"add (\w+) to rolling_waivers", refused.message)
+    run = site.run(ROLLING, {**own, "rolling_waivers": waiver}, inventory=inventory)
     assert (run.succeeded, "login ends on the machine of the master" in plan_of(run)) == (True, True), run.stdout
 
 

@@ -21,6 +21,8 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Self
 
+from lab.hosts.commands import wait_until
+from lab.hosts.site import Site
 from lab.servers.binaries import cache_folder, download_packages, install_lock, server_environment
 from lab.servers.deployment import Deployment
 from lab.servers.ports import PortReservation
@@ -90,12 +92,12 @@ class Haproxy:
     It ends with the thread that has started it, at the latest.
 
     Args:
-        deployment: Its nodes have no password.
+        deployment: Its nodes have no password. It may also be on real hosts.
         check: What stands behind the address in each `server` line.
         name: The master. Without it, the first one.
     """
 
-    def __init__(self, deployment: Deployment, check: str = AS_IN_CHARTS, name: str | None = None) -> None:
+    def __init__(self, deployment: Deployment | Site, check: str = AS_IN_CHARTS, name: str | None = None) -> None:
         self._deployment = deployment
         self._check = check
         self._name = name
@@ -110,8 +112,7 @@ class Haproxy:
         with contextlib.ExitStack() as stack:
             self._folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="redis-ha-lab-")))
             self.port = stack.enter_context(PortReservation()).take()
-            nodes = self._deployment.nodes(self._name)
-            servers = "".join(f"  server {node.port} {node.address} {self._check}\n" for node in nodes)
+            servers = "".join(f"  server {number} {it} {self._check}\n" for number, it in enumerate(self._nodes()))
             config = self._folder / "haproxy.cfg"
             config.write_text(_CONFIG.format(folder=self._folder, port=self.port, servers=servers))
             process = subprocess.Popen(
@@ -132,11 +133,21 @@ class Haproxy:
         """Wait until the master is up for HAProxy, every other node is down, and none is about to change."""
 
         def is_ready() -> bool:
-            master = self._deployment.master(self._name)
-            wanted = {node.port: "UP" if node is master else "DOWN" for node in self._deployment.nodes(self._name)}
-            return self._states() == wanted
+            return self._states() == {
+                number: "UP" if it else "DOWN" for number, it in enumerate(self._nodes().values())
+            }
 
-        self._deployment.wait_for(is_ready, 30, "HAProxy to find the master")
+        if isinstance(self._deployment, Site):
+            wait_until(is_ready, "HAProxy to find the master")
+        else:
+            self._deployment.wait_for(is_ready, 30, "HAProxy to find the master")
+
+    def _nodes(self) -> dict[str, bool]:
+        """Return the address of each node, and whether it is the master."""
+        where, master = self._deployment, self._deployment.master(self._name)
+        if isinstance(where, Site):
+            return {f"{host.address}:{where.layout.nodes[0].port}": host is master for host in where.hosts}
+        return {node.address: node is master for node in where.nodes(self._name)}
 
     def _states(self) -> dict[int, str]:
         try:

@@ -12,7 +12,9 @@ from ..._client.connection import Client
 from ..._client.lock import earlier_holder
 from ..._model.errors import failure
 from ..._model.replies import ClientRow, parse_client_list
+from ..._model.rolling_lock import maintained_nodes
 from ..._plan.plan import Action
+from ..._state.eligibility import IN_MAINTENANCE, is_among
 from ..context import Run
 
 
@@ -22,7 +24,7 @@ def check_lock(run: Run, client: Client) -> tuple[ClientRow, ...]:
     The lock is a connection with a reserved client name.
 
     Raises:
-        RefusedError: An earlier run holds the lock.
+        RefusedError: An earlier run holds the lock, or the replica to promote has come under maintenance.
         ServerError: The node cannot be queried.
     """
     # The id is asked each time: after a lost connection the new one has the same name and another id.
@@ -40,4 +42,9 @@ def check_lock(run: Run, client: Client) -> tuple[ClientRow, ...]:
             connection=other.id,
             node=client.address,
         )
+    plan = run.record.plan
+    if plan is not None and plan.action == Action.MOVE and not run.snapshot.master_is_down:
+        target = plan.replica_to_promote
+        if is_among(run.snapshot, target, maintained_nodes(rows)):
+            raise failure(IN_MAINTENANCE, f"a rolling maintenance has just begun to work on the host of {target}")
     return rows

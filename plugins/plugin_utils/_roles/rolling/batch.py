@@ -18,7 +18,7 @@ from ..._records.move import Move, intent
 from ..._records.parser import Names
 from .blocked_replicas import read_blockers
 from .edits import Edits
-from .groups import MasterGroup, cordoned_hosts, read_groups, with_stopped_sentinels
+from .groups import MasterGroup, Node, cordoned_hosts, read_groups, with_stopped_sentinels
 from .order import expected, shared_machine_obstacles, targets
 from .servers import Outcome, before, servers_on
 from .state_file import Record
@@ -33,6 +33,7 @@ class Batch:
         addresses: Inventory host -> its addresses.
         shared: Inventory host -> its ``ansible_host``, if that is the address of another host.
         run_began_s: When the whole run began, which identifies it.
+        servers: The addresses of the servers on the hosts.
         disabled: Host -> the units of its servers that do not start at boot.
     """
 
@@ -46,6 +47,7 @@ class Batch:
     run_began_s: str
     began_at: str
     not_after: str
+    servers: tuple[str, ...]
     edits: Edits
     disabled: Mapping[str, tuple[str, ...]]
 
@@ -68,6 +70,7 @@ class Takedown:
         obstacles: Why that leaves a master nowhere to go.
         moves: The switchovers to make. ``targets`` has the replica to promote, for each master that has a preferred one.
         touched: The masters with a node on these hosts. One that has only Sentinels there needs no check.
+        nodes: The nodes on these hosts, by master.
         expected: The option of wait_for_servers.
         servers: The servers of the state file, with those of these hosts as they run before their maintenance.
         is_down: Whether an earlier run has drained these hosts and stopped their servers.
@@ -81,6 +84,7 @@ class Takedown:
     moves: tuple[Move, ...] = ()
     targets: Mapping[str, str] = field(default_factory=dict)
     touched: tuple[str, ...] = ()
+    nodes: Mapping[str, tuple[Node, ...]] = field(default_factory=dict)
     expected: Result = field(default_factory=dict)
     servers: tuple[Outcome, ...] = ()
     is_down: bool = False
@@ -108,6 +112,7 @@ def plan_takedown(
         moves=tuple(move.with_run_id(batch.attempt_id) for move in moves),
         targets=chosen,
         touched=tuple(group.name for group in groups if group.possibly_on(hosts)),
+        nodes={group.name: tuple(group.on(hosts)) for group in groups if group.on(hosts)},
         expected=expected(groups, hosts, batch.min_sentinels),
         servers=before(record.servers, servers_on(groups, hosts), record.in_hand),
         is_down=record.is_drained and not leaving and any(group.is_down_on(hosts) for group in groups),

@@ -14,7 +14,7 @@ from __future__ import annotations
 import functools
 import shlex
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, Callable
 
 from ....module_utils._model.abridged import abridged
@@ -25,10 +25,11 @@ from .groups import MasterGroup, Node
 
 @dataclass(frozen=True)
 class Edits:
-    """The hosts whose edits of redis.conf can be kept, and by host the read-only files that are ``lent`` a role."""
+    """The hosts whose edits of redis.conf can be kept. By host, the ``read_only`` files, and those ``lent`` a role."""
 
     hosts: tuple[str, ...]
     lent: Mapping[str, tuple[str, ...]]
+    read_only: Mapping[str, tuple[str, ...]]
 
 
 @dataclass(frozen=True)
@@ -36,12 +37,16 @@ class Call:
     """The host and arguments for one run of the script that protects redis.conf edits from CONFIG REWRITE."""
 
     host: str
+    action: str
     arguments: str
 
 
 @dataclass(frozen=True)
 class Files:
-    """The paths that the script has printed. In ``kept`` each follows its checksum, and in ``overridden`` a setting."""
+    """The paths that the script has printed. In ``kept`` each follows its checksum, and in ``overridden`` a setting.
+
+    ``can_save`` and ``cannot_save`` have the files of the nodes that may, or may not, write to their ``dir``.
+    """
 
     kept: tuple[str, ...]
     overridden: tuple[str, ...]
@@ -49,13 +54,16 @@ class Files:
     read_only: tuple[str, ...]
     lendable: tuple[str, ...]
     unreachable: tuple[str, ...]
+    can_save: tuple[str, ...]
+    cannot_save: tuple[str, ...]
 
 
 @dataclass(frozen=True)
 class Answer:
     """The result on one host of the script that protects redis.conf edits from CONFIG REWRITE.
 
-    ``rc`` is ``None`` if the host was unreachable or become failed.
+    ``rc`` is ``None`` if the host was unreachable or become failed. ``has_own_tasks`` says that the user's tasks
+    maintain the host. They may compare the file with their own, and restart the node for our lines, so none is lent.
     """
 
     item: Call
@@ -63,6 +71,7 @@ class Answer:
     stdout: str
     stderr: str
     msg: Message
+    has_own_tasks: bool = False
 
     @property
     def where(self) -> str:
@@ -71,7 +80,8 @@ class Answer:
 
     @functools.cached_property
     def files(self) -> Files:
-        return parse_lines(Files, self.stdout)
+        files = parse_lines(Files, self.stdout)
+        return replace(files, lendable=()) if self.has_own_tasks else files
 
     @property
     def checksums(self) -> dict[str, str]:
@@ -107,7 +117,8 @@ def calls(
 
 
 def failures(answers: Iterable[Answer]) -> str:
-    return "; ".join(f"{answer.where}: {answer.failure}" for answer in answers if answer.failure)
+    """Say which files could not be copied or restored. A look that has failed leaves nothing to mend."""
+    return "; ".join(f"{it.where}: {it.failure}" for it in answers if it.failure and it.item.action != "look")
 
 
 def checksums(answers: Iterable[Answer]) -> dict[str, str]:
@@ -115,7 +126,9 @@ def checksums(answers: Iterable[Answer]) -> dict[str, str]:
     return {f"{answer.item.host}:{file}": checksum for answer in answers for file, checksum in answer.checksums.items()}
 
 
-def survey(answers: Sequence[Answer], hosts: Sequence[str]) -> tuple[dict[str, Any], list[str]]:
+def survey(
+    answers: Sequence[Answer], hosts: Sequence[str], maintained: Sequence[str]
+) -> tuple[dict[str, Any], list[str]]:
     """Work out on which ``hosts`` edits of redis.conf can be protected from CONFIG REWRITE.
 
     ``answers`` are the results of inspecting the files with the script. Return the fields of ``Edits`` with
@@ -126,7 +139,8 @@ def survey(answers: Sequence[Answer], hosts: Sequence[str]) -> tuple[dict[str, A
         "hosts": [host for host in hosts if out_of_reach.isdisjoint((host, ""))],
         "are_copied": any(answer.files.copied for answer in answers),
         "lent": {answer.item.host: list(answer.files.lendable) for answer in answers if answer.files.lendable},
-    }, [f"{answer.where}: {line}" for answer in answers for line in _findings(answer)]
+        "read_only": {answer.item.host: list(answer.files.read_only) for answer in answers if answer.files.read_only},
+    }, [f"{answer.where}: {line}" for answer in answers for line in _findings(answer, maintained)]
 
 
 def _without_role(answer: Answer) -> list[str]:
@@ -134,15 +148,15 @@ def _without_role(answer: Answer) -> list[str]:
     return [file for file in answer.files.read_only if file not in answer.files.lendable]
 
 
-def _findings(answer: Answer) -> Iterator[str]:
+def _findings(answer: Answer, maintained: Sequence[str]) -> Iterator[str]:
     read_only = answer.files.read_only
     kept = answer.checksums
     if writable := [file for file in kept if file not in read_only]:
         yield f"keeps any pending edits of {', '.join(writable)}"
-    unsaved = _without_role(answer)
-    if lent := [file for file in read_only if file not in unsaved]:
+    restarted = read_only if answer.item.host in maintained else ()
+    if lent := [file for file in restarted if file in answer.files.lendable]:
         yield f"the server may not replace {', '.join(lent)}, so the run writes its role there until the host is done"
-    if unsaved:
+    if unsaved := [file for file in restarted if file not in lent]:
         yield f"the server may not replace {', '.join(unsaved)}, so it restarts with the role that is written there"
     overridden = [it.partition(" ") for it in answer.files.overridden]
     for file in kept:
@@ -175,14 +189,14 @@ def unsaved_role_warnings(
         remedy = "Set rewrite_config=true, with a file that it can write"
     warning = (
         f"On {abridged(affected)}, a node {cause}, so it may restart as a second master."
-        " The run then demotes it, but writes that have reached it are lost."
-        f" {remedy}, or first stop the clients that do not ask Sentinel."
+        " The run then demotes it at once. It stops before the restart if clients keep writing to that node's address."
+        f" {remedy}, or first stop such clients."
     )
     return [warning] if affected else []
 
 
 def left_out(groups: Iterable[MasterGroup], hosts: Sequence[str], moving: Sequence[str]) -> list[str]:
-    """Return a warning for each host outside the maintenance on which a switchover would erase edits of redis.conf.
+    """Return a warning for each host outside ``--limit`` on which a switchover would erase edits of redis.conf.
 
     Moving a master off the hosts in ``moving`` runs CONFIG REWRITE on all of its nodes, but only the files on ``hosts``
     are backed up.
@@ -192,6 +206,6 @@ def left_out(groups: Iterable[MasterGroup], hosts: Sequence[str], moving: Sequen
         if node.host not in hosts and node.config_file:
             files.setdefault(node.host, []).append(node.config_file)
     return [
-        f"{host}: is not in rolling_hosts, so a switchover may erase any pending edits of {abridged(names)}"
+        f"{host}: is outside --limit, so a switchover may erase any pending edits of {abridged(names)}"
         for host, names in files.items()
     ]

@@ -32,6 +32,7 @@ class Facts:
         user: The user who ran it, unless that is root.
         service: The services that exist. ``unit`` has the real name of each, and ``main`` the PID of its main process.
         server: The services whose main process is a server. ``replaced`` has those whose program has been deleted.
+        other: A service -> the PID of a server in it that is none of those that were asked for.
         within: The PID of a server -> the unit in which it runs. ``own`` has the units that run nothing else.
         no_package: The packages that are not installed. ``unlisted`` has those that apt does not know either.
     """
@@ -47,6 +48,7 @@ class Facts:
     disabled: tuple[str, ...]
     server: tuple[str, ...]
     replaced: tuple[str, ...]
+    other: Mapping[str, str]
     within: Mapping[str, str]
     own: Mapping[str, str]
     held: tuple[str, ...]
@@ -81,6 +83,7 @@ class Look:
     """What a host's own variables say about its maintenance, and what the host has.
 
     Attributes:
+        unmatched_pids: The PIDs of the Sentinels that match no inventory host. One may use a second address of this host.
         has_before_tasks: Whether the user's tasks run first. They may open the way to the host, or install something.
         refusals: Cause and remedy for each variable and task file on which the run is sure to fail.
         doubts: Those for their other faults.
@@ -90,6 +93,7 @@ class Look:
 
     maintenance: str
     servers: tuple[Server, ...]
+    unmatched_pids: tuple[str, ...]
     services: Names
     has_default_services: bool
     packages: Names
@@ -132,6 +136,22 @@ class Look:
         """Return the real name of a service, which may be given by an alias."""
         return self.facts.unit.get(service) or service
 
+    def runs_foreign_server(self, service: str) -> bool:
+        """Return whether a service runs a Redis or a Sentinel of somebody else."""
+        return service in self.facts.other and self.facts.other[service] not in self.unmatched_pids
+
+    def service_of(self, server: Server) -> str:
+        """Return the unit to restart for a server: its own, or else a default one that may run it; empty if none."""
+        if own := self.own_unit(server):
+            return own
+        around = [name for name in DEFAULT_SERVICES if self.unit_of(name) == self.unit_around(server)]
+        name = around[0] if around else server.default_service
+        # A unit whose main process is no server may start this one, for example in a container.
+        may_start_it = name not in self.facts.server or self.facts.main.get(name) == str(server.pid)
+        # Nothing but the default is known of a server that was stopped before any run saw it.
+        may_run_it = around or not server.pid or (name in self.running and may_start_it)
+        return self.unit_of(name) if may_run_it and not self.runs_foreign_server(name) else ""
+
 
 def questions(look: Look) -> list[str]:
     """Return the arguments of redis_ha_look.sh that ask a host for what its maintenance needs."""
@@ -161,15 +181,14 @@ def services_to_restart(look: Look) -> list[str]:
     if not (look.restarts and look.has_default_services):
         return list(look.restarts)
     if not look.facts.systemd:
-        needed = {*(server.default_service for server in look.servers), *look.packages}
-        return [name for name in look.restarts if name in needed or name not in missing_services(look, look.restarts)]
-    found = []
-    for default in DEFAULT_SERVICES:
-        servers = [server for server in look.servers if server.default_service == default]
-        # Nothing but the default is known of a server that was stopped before any run saw it.
-        found += [look.own_unit(server) or default * (not server.pid) for server in servers]
-        found += [default] * (default in look.running)
-    return list(dict.fromkeys(map(look.unit_of, filter(None, found))))
+        needed = {server.default_service for server in look.servers}
+        needed |= {SENTINEL_SERVICE} if look.unmatched_pids and SENTINEL_SERVICE in look.running else set()
+        return [name for name in look.restarts if name in needed]
+    # A default unit goes before the own ones. If they are part of it, they restart with it, and need no second restart.
+    servers = sorted(look.servers, key=lambda server: (server.is_sentinel, bool(look.own_unit(server))))
+    found = list(map(look.service_of, servers))
+    found += [look.unit_of(SENTINEL_SERVICE)] * (look.facts.other.get(SENTINEL_SERVICE) in look.unmatched_pids)
+    return list(dict.fromkeys(filter(None, found)))
 
 
 def services_now(planned: Look, look: Look) -> list[str]:
@@ -179,6 +198,7 @@ def services_now(planned: Look, look: Look) -> list[str]:
     services = list(dict.fromkeys([*shown, *services_to_restart(look)]))
     # The packages would have restarted these, if the upgrade had let them.
     replaced = set(look.facts.replaced).intersection(USUAL_SERVICES) - set(planned.facts.replaced)
+    replaced = {name for name in replaced if not look.runs_foreign_server(name)}
     more = set(map(look.unit_of, replaced)) - set(map(look.unit_of, services))
     return [*services, *sorted(more if look.maintenance == "upgrade" else ())]
 
@@ -200,14 +220,10 @@ def servers_left_running(look: Look) -> list[Server]:
     """
     services = services_to_restart(look)
     units = set(map(look.unit_of, services))
-    others = [it for it in look.servers if it.pid and not {look.unit_around(it), look.own_unit(it)} & units]
-    # Not every host's cgroups name the units.
-    others = [it for it in others if str(it.pid) not in (look.facts.main.get(name) for name in services)]
-    if not look.has_default_services:
-        return [server for server in others if services and look.unit_around(server)]
-    # A service whose main process is no server may start any of them, for example in a container.
-    may_start_others = units - set(map(look.unit_of, look.facts.server))
-    return others if look.facts.systemd and not may_start_others & set(map(look.unit_of, look.running)) else []
+    others = [it for it in look.servers if not {look.unit_around(it), look.own_unit(it)} & units]
+    if look.has_default_services:
+        return [server for server in others if look.facts.systemd and not look.service_of(server)]
+    return [server for server in others if services and look.unit_around(server)]
 
 
 def disabled_units(look: Look) -> list[str]:

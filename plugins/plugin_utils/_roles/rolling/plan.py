@@ -36,7 +36,8 @@ from .inventory import (
 from .look import Look, Server, disabled_units, services_to_restart
 from .order import batches, shared_machine_obstacles
 from .readiness import failed_save_warnings, judge_hosts
-from .refused_writes import refused_writes
+from .refused_writes import MIN_REPLICAS, refused_writes
+from .saving import read_saving, saving_before
 from .servers import servers_on
 from .state_file import (
     Record,
@@ -134,9 +135,12 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
     left = [host for host in wanted if host not in record.done]
     cordoned = cordoned_hosts(groups, left if inputs.cordon else record.cordoned)
     order, unsafe = _remaining_batches(inputs, groups, record, cordoned, repairs)
-    doomed, doubts = judge_hosts(inputs.looks, groups, left)
-    looks = calls("look", (node for group in groups for node in group.nodes), wanted)
-    nothing |= {"hosts": wanted, "calls": looks, "servers": _servers(groups, wanted, record)}
+    doomed, doubts = judge_hosts(inputs.looks, groups, left, inputs.waivers)
+    fellows = [host for host in _rewritten_hosts(groups, record) if host in (inputs.selected or inputs.hosts)]
+    visited = list(dict.fromkeys([*wanted, *fellows]))
+    nodes = [node for group in groups for node in group.nodes]
+    nothing |= {"hosts": visited, "calls": calls("look", nodes, visited), "servers": _servers(groups, visited, record)}
+    nothing["unmatched_pids"] = [str(it.process.pid) for group in groups for it in group.sentinels if not it.host]
     obstacles += [_after_deadline(inputs), _outside_limit(left, inputs.selected or left)]
     obstacles += ["" if is_resumed else _existing_cordons(cordoned), *_held_nodes(inputs), *unsafe, *doomed]
     obstacles += hidden_losses(groups, inputs.health, inputs.waivers, left)
@@ -146,23 +150,25 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         doubts.append(f"A real run cannot write the state file {inputs.state_path}. Create its folder.")
     sentinels = sorted({sentinel.address for group in groups for sentinel in group.sentinels})
     in_turn = [host for batch in order for host in batch]
-    unsaved_roles = unsaved_role_warnings(groups, inputs.answers, in_turn, inputs.rewrite_config)
-    edits, edit_lines = survey(inputs.answers, wanted)
-    # A node's role after its restart is sure only if the run writes it, and no tasks of the user can replace the file.
-    sure = [host for host in edits["hosts"] if inputs.looks.get(host, inputs).maintenance in READY_MADE]
-    has_unsure_roles = bool(unsaved_roles) or any(group.on(set(in_turn) - set(sure)) for group in groups)
+    own = [host for host in wanted if inputs.looks.get(host, inputs).maintenance not in READY_MADE]
+    answers = [replace(it, has_own_tasks=it.item.host in own) for it in inputs.answers]
+    unsaved_roles = unsaved_role_warnings(groups, answers, in_turn, inputs.rewrite_config)
+    edits, edit_lines = survey(answers, visited, wanted)
     units = {it.address: look.own_unit(it) for look in inputs.looks.values() for it in look.servers}
     record = replace(
         record,
         is_open=True,
         units={**record.units, **{address: unit for address, unit in units.items() if unit}},
-        has_unsure_roles=record.has_unsure_roles or has_unsure_roles,
+        # What an interrupted run's watcher has seen is not known.
+        has_unsure_roles=record.has_unsure_roles or record.is_drained,
+        saving=saving_before(record.saving, read_saving(nodes, inputs.health, answers), _begun(groups, record)),
         sentinels=tuple(sentinels),
         asked_sentinels=_normalize_sentinels(inputs.sentinels),
         blocked_before=_list_blocked_before(inputs, groups, record),
     )
-    edit_lines += left_out(groups, wanted, left)
-    warnings = [*refused_writes(inputs.masters, groups, in_turn)]
+    edit_lines += left_out(groups, visited, left)
+    refused = refused_writes(inputs.masters, [group.restored(record.in_hand) for group in groups], in_turn)
+    warnings = [f"Warning: {refused}"] if refused else []
     warnings += [*warn_of_unmatched_sentinels(groups), *(repair.warning for repair in repairs)]
     warnings += [f"Warning: {obstacle}" for obstacle in shared_machine_obstacles(groups, in_turn)]
     doubts += [*unsaved_roles, *failed_save_warnings(inputs.masters, groups, in_turn)]
@@ -171,7 +177,6 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
     return {
         **nothing,
         "notes": [*doubts, *outsiders],
-        "servers": _servers(groups, wanted, record),
         "disabled": {host: disabled_units(look) for host, look in inputs.looks.items()},
         "edits": edits,
         "interrupted": order[0] if order and (record.pending or edits["are_copied"]) else [],
@@ -274,13 +279,28 @@ def _starting_record(inputs: PlanInput, wanted: Sequence[str], groups: Sequence[
     return without_refusals(record), True
 
 
+def _rewritten_hosts(groups: Sequence[MasterGroup], record: Record) -> list[str]:
+    """Return the hosts whose files a switchover or the failback may rewrite: those of all nodes of a moving master."""
+    return [
+        node.host
+        for group in groups
+        if any(it.address in (group.master, record.masters.get(group.name)) for it in group.possibly_on(record.hosts))
+        for node in group.nodes
+    ]
+
+
+def _begun(groups: Sequence[MasterGroup], record: Record) -> set[str]:
+    """Return the nodes on the hosts that an earlier run has touched."""
+    hosts = [*record.in_hand, *(host for visit in record.visits for host in visit["hosts"])]
+    return {node.address for group in groups for node in group.on(hosts)}
+
+
 def _list_blocked_before(inputs: PlanInput, groups: Sequence[MasterGroup], record: Record) -> tuple[str, ...]:
     """List the replicas that could not be promoted before this maintenance touched their hosts.
 
     For a host that an earlier run has touched, only the state file knows that.
     """
-    hosts = [*record.in_hand, *(host for visit in record.visits for host in visit["hosts"])]
-    touched = {node.address for group in groups for node in group.on(hosts)}
+    touched = _begun(groups, record)
     blocked = {blocker.address for blocker in read_blockers(inputs.health, inputs.waivers)}
     return tuple(sorted((blocked - touched) | (touched & set(record.blocked_before))))
 
@@ -345,6 +365,8 @@ def _remaining_batches(
         node.host for group in groups for node in group.nodes if group.touched_by(others)
     ):
         obstacles += _once_matched(inputs)
+    if MIN_REPLICAS not in inputs.waivers and (refused := refused_writes(inputs.masters, healed, others)):
+        obstacles.append(f"{refused} To accept that, add {MIN_REPLICAS} to waivers.")
     return [in_hand, *later] if in_hand else later, obstacles
 
 

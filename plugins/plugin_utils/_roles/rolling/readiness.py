@@ -15,6 +15,7 @@ from ....module_utils._model.abridged import abridged
 from ..._common.host_match import host_part
 from ..._common.text import clean
 from ..._records.health import MasterView
+from ..task_files import READY_MADE
 from .groups import MasterGroup, Node, Sentinel
 from .look import Fault, Look, Server, disabled_units, missing_services, servers_left_running, services_to_restart
 
@@ -27,13 +28,13 @@ class Finding(NamedTuple):
 
 
 def judge_hosts(
-    looks: Mapping[str, Look], groups: Sequence[MasterGroup], left: Sequence[str]
+    looks: Mapping[str, Look], groups: Sequence[MasterGroup], left: Sequence[str], waivers: Sequence[str]
 ) -> tuple[list[str], list[str]]:
     """Return the reasons for which the maintenance of the hosts in ``left`` is sure to fail, and the warnings."""
     hosts_by_finding: dict[Finding, list[str]] = {}
     for host in filter(looks.__contains__, left):
         look = looks[host]
-        seen = [_access_finding(look)] if look.msg else _other_machine(look, groups, host)
+        seen = [_access_finding(look)] if look.msg else _other_machine(look, groups, host, waivers)
         seen = seen or list(_lacks(look))
         for finding in (*(Finding(text, True) for text in look.refusals), *map(Finding, look.doubts), *seen):
             hosts_by_finding.setdefault(finding, []).append(host)
@@ -73,7 +74,7 @@ def _access_finding(look: Look) -> Finding:
     return Finding(f"{needs}, but a module has failed there ({why}).{remedy}")
 
 
-def _other_machine(look: Look, groups: Sequence[MasterGroup], host: str) -> list[Finding]:
+def _other_machine(look: Look, groups: Sequence[MasterGroup], host: str, waivers: Sequence[str]) -> list[Finding]:
     """Report a login that ends on a machine with the address of another host's node, and of none of the host's servers.
 
     Its maintenance would hit servers that nothing has prepared. Behind NAT no address matches, which proves nothing.
@@ -93,7 +94,9 @@ def _other_machine(look: Look, groups: Sequence[MasterGroup], host: str) -> list
         f" to {found.host}.{' A restart there, without a switchover, can lose writes.' * bool(masters)}"
         " Correct ansible_host, redis_ha_address or your SSH configuration."
     )
-    return [Finding(text, look.needs_host)]
+    if look.maintenance in READY_MADE or "host_login" in waivers:
+        return [Finding(text, look.needs_host)]
+    return [Finding(f"{text} If your tasks do not use that login, add host_login to rolling_waivers.", True)]
 
 
 def _lacks(look: Look) -> Iterator[Finding]:

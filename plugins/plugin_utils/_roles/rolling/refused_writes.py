@@ -14,19 +14,18 @@ from ....module_utils._model.abridged import abridged
 from ..._records.health import MasterView
 from .groups import MasterGroup
 
+MIN_REPLICAS = "min_replicas"
 
-def refused_writes(masters: Mapping[str, MasterView], groups: Sequence[MasterGroup], hosts: Sequence[str]) -> list[str]:
-    """Return a warning if ``min-replicas-to-write`` could not be met while one of these hosts is down."""
+
+def refused_writes(masters: Mapping[str, MasterView], groups: Sequence[MasterGroup], hosts: Sequence[str]) -> str:
+    """Say whose ``min-replicas-to-write`` could not be met while one of these hosts is down; empty if all could."""
     names = [
         group.name for group in groups if any(_has_too_few_replicas(masters[group.name], group, host) for host in hosts)
     ]
-    if not names:
-        return []
-    return [
-        f"Warning: {abridged(names)} may refuse writes while a node is down, because fewer replicas would be in sync "
-        "than min-replicas-to-write requires. Lower that setting for the maintenance "
-        "(docs/guides/deployments.md#one-replica)."
-    ]
+    return abridged(names) and (
+        f"{abridged(names)} would refuse writes while a node is down, because fewer replicas would be in sync than "
+        "min-replicas-to-write requires. Lower that setting for the maintenance (docs/guides/deployments.md#one-replica)."
+    )
 
 
 def _has_too_few_replicas(view: MasterView, group: MasterGroup, host: str) -> bool:

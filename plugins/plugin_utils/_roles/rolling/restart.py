@@ -19,9 +19,13 @@ STUCK_S = 20.0
 
 @dataclass(frozen=True)
 class Standing:
-    """What redis_ha_restart.sh has printed. ``state`` is empty once the restart has ended."""
+    """What redis_ha_restart.sh has printed. ``state`` is empty once the restart has ended.
+
+    ``unit`` is the one that it is waiting for, which may be another than the one that was restarted.
+    """
 
     done: bool
+    unit: str
     failed: str
     state: str
     status: str
@@ -41,7 +45,7 @@ def restart_unit(
     began_s, stuck_since_s = now_s(), None
     seen = parse_lines(Standing, call("restart"))
     while seen.state:
-        waited_s, standing = now_s() - began_s, _describe(unit, seen)
+        waited_s, standing = now_s() - began_s, _describe(seen.unit or unit, seen)
         stuck_since_s = (stuck_since_s or now_s()) if seen.stuck else None
         if stuck_since_s and now_s() - stuck_since_s >= STUCK_S:
             return (
@@ -52,7 +56,7 @@ def restart_unit(
             return f"{standing} rolling_timeout has passed, but systemd goes on with the restart. Wait for that, or raise the limit"
         show(f"{waited_s:7.1f} s  waiting: {standing}")
         seen = parse_lines(Standing, call("wait"))
-    return "" if seen.done else f"{unit} could not be restarted: {seen.failed}"
+    return "" if seen.done else f"{seen.unit or unit} could not be restarted: {seen.failed}"
 
 
 def _describe(unit: str, seen: Standing) -> str:

@@ -66,7 +66,7 @@ class Record:
             asked for.
         moves: What became of each master that was to leave a host.
         visits: For each time that hosts were taken away: ``hosts``, ``outcome``, ``began_at``, ``ended_at``, and any
-            ``second_masters``.
+            ``second_masters``, ``unwatched`` nodes and ``lost_masters``.
         in_hand: The hosts that were begun and are not done.
         cordoned: The hosts that the run cordoned when it stopped, because their replicas could not take over.
         blocked_before: The replicas that could not take over before the maintenance touched their hosts.
@@ -78,6 +78,7 @@ class Record:
         checksums: The checksums of the nodes' config files at the time of the last plan.
         servers: Whether each server on the hosts that were begun has been restarted, and its versions.
         units: Address of a server -> its own unit of systemd. A server that is stopped no longer shows that.
+        saving: Address of a node -> which of ``appendonly``, ``save`` and a writable ``dir`` it had before its maintenance.
         has_unsure_roles: Whether a node may have restarted as a second master without the run seeing it.
     """
 
@@ -100,6 +101,7 @@ class Record:
     blocked_before: tuple[str, ...] = ()
     servers: tuple[Outcome, ...] = ()
     units: Mapping[str, str] = field(default_factory=dict)
+    saving: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     has_unsure_roles: bool = False
 
     def as_result(self) -> dict[str, Any]:

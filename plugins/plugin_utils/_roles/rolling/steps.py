@@ -23,7 +23,7 @@ from ..._records.parser import parse
 from ..._records.switchover import Drain
 from ..._records.task import TaskResult
 from ..window import failure_of, hook_cause
-from . import servers
+from . import servers, watch
 from .aof import Files, timeout_message, unfinished_files, waiting_line
 from .batch import Batch, Takedown, plan_takedown
 from .blocked_replicas import FIT_REPLICAS, judge_batch, read_blockers
@@ -31,6 +31,7 @@ from .edits import Answer, calls, failures
 from .groups import MasterGroup, Node, RefusalError
 from .moves import finishing_drains, with_results
 from .plan import failed_checks, too_late
+from .saving import lost_saving, other_settings, read_saving
 from .state_file import Record, explain, finish, read_record
 
 REPORT_INTERVAL_S = 10.0
@@ -45,6 +46,7 @@ STAGES = {
     "edits": "while preserving pending edits of configuration files",
     "cordon": "while trying to cordon it",
     "drain": "while trying to drain it",
+    "watch": "just before its maintenance",
     "maintenance": "during the maintenance itself",
     "wait": "while waiting for its servers",
     "postcheck": "in the post-check",
@@ -70,7 +72,8 @@ class Progress:
         stage: Where the first failure happened, as a key of ``STAGES``. ``failure`` is its message.
         calls: The calls of the script that copies or restores redis.conf, which the role makes before the next step.
         copied: The nodes whose redis.conf is still to be restored.
-        second_masters: The nodes that came back as a second master.
+        watcher: What finds the watcher of the nodes again.
+        doubts: The nodes that may have lost writes at their restart, by the key under which the visit records them.
     """
 
     batch: Batch
@@ -80,7 +83,8 @@ class Progress:
     failure: str = ""
     calls: tuple[Result, ...] = ()
     copied: tuple[Node, ...] = ()
-    second_masters: tuple[str, ...] = ()
+    watcher: Result = field(default_factory=dict)
+    doubts: Result = field(default_factory=dict)
 
 
 @dataclass
@@ -99,6 +103,7 @@ class Steps:
         now: The time in UTC.
         must_restart: The hosts on which the role itself has chosen the services to restart.
         shown_moves: The switchovers whose results a drain has printed so far.
+        answers: The results of the calls that the last task has asked for.
     """
 
     progress: Progress
@@ -110,6 +115,7 @@ class Steps:
     now: Callable[[], str]
     must_restart: Collection[str] = ()
     shown_moves: list[Move] = field(default_factory=list)
+    answers: Sequence[Answer] = ()
 
     @property
     def batch(self) -> Batch:
@@ -153,7 +159,7 @@ class Steps:
 
     def step_check(self) -> None:
         """Check that the hosts can be taken down, make the plan for them, and print which masters will move."""
-        topology = self._topology()
+        topology = self._topology(_lock={"maintained": list(self.batch.servers)})
         self._make_plan(topology)
         if self._wait_for_aof(topology, "look"):
             # The servers may have changed during the wait, and not_after may have passed.
@@ -218,6 +224,16 @@ class Steps:
             moved_back = f"the master of {names} moved back to this host during the wait for an append-only file"
             self._stop_if("drain", names and moved_back)
 
+    def step_watch(self) -> None:
+        """Start the watcher that demotes a node if it returns as a second master. Stop if clients would outrun it."""
+        asked = watch.request(self.plan.nodes, self.batch.edits, self.options["rewrite_config"], self.batch.waivers)
+        if asked["nodes"]:
+            arguments = {**self._role_options("rewrite_config", "timeout"), "_watch": asked}
+            started = self.run_module("wait_for_servers", arguments)
+            self._stop_if("watch", parse(TaskResult, started).failure(final_key="settled"))
+            self._stop_if("watch", watch.refusal(started))
+            self.progress.watcher = {"nodes": asked["nodes"], "file": started.get("watcher_file", "")}
+
     def step_verify(self) -> None:
         """Wait until every server is back and in sync, then post-check each master with a node on the hosts."""
         # After a mere start, a unit that is not enabled would fail again at the next reboot.
@@ -228,18 +244,26 @@ class Steps:
         ]
         self.show(advice)
         limits = self._role_options("rewrite_config", "max_lag_bytes", "timeout", "stall_timeout", "poll_interval")
-        wait = self.run_module("wait_for_servers", {**limits, "expected": self.plan.expected, "demote": True})
-        self.progress.second_masters = tuple(wait.get("second_masters") or ())
+        awaited = {"expected": self.plan.expected, "demote": True, "_watch": dict(self.progress.watcher)}
+        wait = self.run_module("wait_for_servers", {**limits, **awaited})
+        self.show(watch.lines(wait))
+        self.progress.doubts = watch.doubts(wait)
+        self._note_failure("maintenance", watch.lost_masters(self.progress.doubts.get("lost_masters", ())))
         unsettled = parse(TaskResult, wait).failure(final_key="settled")
         self._stop_if("wait", unsettled and " ".join([unsettled, *advice]))
         if self.options["postcheck"]:
             health = self._check_health(self.plan.touched, "after")
             failed = (f"{it.item}: {text}" for it in health for text in failed_checks(it, self.batch.waivers))
             self._stop_if("postcheck", "; ".join(failed))
+        self._stop_if(self.progress.stage, self.progress.failure)
+        if self.options["after_tasks"]:
+            # These may move a master back to the hosts.
+            self._topology(_lock={"maintained": []})
 
     def step_prove(self) -> None:
         """Note which servers were restarted. If the role has chosen a host's services, all of them must have been."""
-        record, running = self.record, servers.servers_on(self._groups(self._topology()), self.batch.hosts)
+        topology = self._topology(_lock={"maintained": []})
+        record, running = self.record, servers.servers_on(self._groups(topology), self.batch.hosts)
         self.record = record = replace(record, servers=servers.after(record.servers, running))
         if left := [it.address for it in record.servers if it.host in self.must_restart and it.restarted is False]:
             self._note_failure(
@@ -259,10 +283,17 @@ class Steps:
         groups = batch.groups({it.item: it.snapshot for it in health}, record)
         later_hosts = [host for host in record.hosts if host not in (*record.done, *batch.hosts)]
         tolerated = [it.address for it in blockers] if FIT_REPLICAS in batch.waivers else record.blocked_before
+        self._check_saving(health, ())
         failure, warnings = judge_batch(groups, blockers, batch.hosts, later_hosts, tolerated)
-        if warnings:
-            self.show(warnings)
-        self._stop_if("takeover", failure and f"{failure.rstrip('.')}. {self._cordon_harmed_hosts()}")
+        first = (it for it in groups if it.master_on(later_hosts) and not it.on(record.done))
+        self.show(warnings or other_settings(health, [node.address for it in first for node in it.on(batch.hosts)]))
+        self._stop_if_harmed(failure)
+        could_save = [node for it in groups for node in it.nodes if "dir" in record.saving.get(node.address, ())]
+        self.progress.calls = tuple(calls("look", could_save, batch.hosts))
+
+    def step_check_folders(self) -> None:
+        """Check that the nodes may still write their data files, from the look that ``check_takeover`` has asked for."""
+        self._check_saving((), self.answers)
 
     def step_copy_to_uncordon(self) -> None:
         """Back up the files that lifting the cordon will rewrite."""
@@ -289,8 +320,8 @@ class Steps:
 
     def receive(self, results: Iterable[Result]) -> None:
         """Take the ``results`` of the calls. Raise ``StopError`` if a backup or restore of redis.conf has failed."""
-        self.progress.calls = ()
-        self._stop_if("edits", failures(parse(Answer, result) for result in results))
+        self.progress.calls, self.answers = (), [parse(Answer, result) for result in results]
+        self._stop_if("edits", failures(self.answers))
 
     def with_shown_move(self, row: Result) -> dict[str, Any]:
         """Note the result of a switchover while its drain is still running, and return the state that includes it."""
@@ -371,7 +402,8 @@ class Steps:
         hosts = self.batch.edits.hosts
         groups = self._groups_for_edits() if hosts else []
         nodes = [node for group in groups for node in rewritten(group) if node.host in hosts and node.config_file]
-        self.progress.calls, self.progress.copied = tuple(calls("copy", nodes, hosts)), tuple(nodes)
+        self.progress.calls += tuple(calls("copy", nodes, hosts))
+        self.progress.copied = tuple(nodes)
         return groups
 
     def _call_for_copied(self, action: str, with_role: Callable[[Node], bool] | None = None) -> None:
@@ -380,13 +412,21 @@ class Steps:
 
     def _needs_role(self, node: Node) -> bool:
         """Return whether to write a node's role into its file. A read-only file only borrows it, so it always may."""
-        is_lent = node.config_file in self.batch.edits.lent.get(node.host, ())
-        return node.host in self.batch.hosts and (is_lent or bool(self.options["rewrite_config"]))
+        edits = self.batch.edits
+        is_lent, is_read_only = (node.config_file in it.get(node.host, ()) for it in (edits.lent, edits.read_only))
+        return node.host in self.batch.hosts and (is_lent or (self.options["rewrite_config"] and not is_read_only))
 
     def _groups_for_edits(self) -> list[MasterGroup]:
         topology = self._topology()
         self._stop_if("edits", topology.failure(final_key="masters"))
         return self._groups(topology)
+
+    def _check_saving(self, health: Sequence[Health], answers: Sequence[Answer]) -> None:
+        now = read_saving((node for nodes in self.plan.nodes.values() for node in nodes), health, answers)
+        self._stop_if_harmed(lost_saving(self.record.saving, now, self.batch.waivers))
+
+    def _stop_if_harmed(self, failure: str) -> None:
+        self._stop_if("takeover", failure and f"{failure.rstrip('.')}. {self._cordon_harmed_hosts()}")
 
     def _cordon_harmed_hosts(self) -> str:
         """Make Sentinel promote last (cordon) the replicas that the maintenance has left unfit to be a master.
@@ -423,11 +463,10 @@ class Steps:
 
     def _with_visit(self, record: Record, outcome: str) -> Record:
         visit = {"hosts": list(self.batch.hosts), "outcome": outcome, "began_at": self.batch.began_at}
-        second_masters = {"second_masters": list(self.progress.second_masters)} if self.progress.second_masters else {}
-        return replace(record, visits=(*record.visits, {**visit, "ended_at": self.now(), **second_masters}))
+        return replace(record, visits=(*record.visits, {**visit, "ended_at": self.now(), **self.progress.doubts}))
 
-    def _topology(self) -> Topology:
-        return parse(Topology, self.run_module("topology_info", {}))
+    def _topology(self, **arguments: Any) -> Topology:
+        return parse(Topology, self.run_module("topology_info", arguments))
 
     def _groups(self, topology: Topology) -> list[MasterGroup]:
         return self.batch.groups(topology.masters, self.record)

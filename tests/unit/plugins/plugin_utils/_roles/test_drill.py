@@ -156,6 +156,23 @@ def test_only_the_start_of_a_stopped_unit_passes_for_a_helper(start_command: str
     assert "drill_start_command=" in warning
 
 
+@pytest.mark.parametrize(
+    ("stdout", "more", "is_refused"),
+    [
+        (OWN_STORE, {}, True),
+        ("", {}, True),
+        (OWN_STORE, {"stop_command": f"{FREEZE} store", "start_command": "systemctl restart redis-server"}, True),
+        (OWN_STORE, {"stop_command": f"{FREEZE} store", "start_command": "systemctl start redis-server"}, False),
+        ("within 70 redis-server\n", {}, False),
+        ("", {"pid": None}, False),
+    ],
+    ids=["own unit", "no unit", "a restart", "a start does no harm", "it also runs the master", "no PID"],
+)
+def test_drill_refuses_to_disrupt_another_server(stdout: str, more: dict[str, Any], is_refused: bool) -> None:
+    refusal = looked(f"{stdout}{DEFAULT_UNIT}other redis-server 9", **more)["refusal"]
+    assert (bool(refusal), "redis-server runs another server than the master" in refusal) == (is_refused, is_refused)
+
+
 def test_remedy_covers_both_commands_if_they_stop_and_start_an_unused_unit() -> None:
     commands = {"stop_command": "systemctl stop redis-server", "start_command": "systemctl start redis-server"}
     (warning,) = warnings_of(looked(f"{OWN_STORE}{DEFAULT_UNIT}stopped redis-server", **commands))

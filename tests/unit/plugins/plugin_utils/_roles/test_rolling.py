@@ -519,6 +519,7 @@ class Visit:
         self.calls, self.arguments, self.written, self.lines, self.stopped = [], {}, [], [], {"stage": "", "msg": ""}
         limits = dict.fromkeys(("max_parallel", "max_lag_bytes", "timeout", "stall_timeout"), 5) | {"poll_interval": 0}
         options = {**limits, "rewrite_config": True, "cordon": True, "postcheck": True, "min_sentinels": 2, **options}
+        options = {"after_tasks": "", **options}
         progress = Progress(parse(Batch, self.seen), self.seen["state"])
         effects = (self.module, self.store, self.lines.extend, lambda: LATER)
         self.steps = Steps(progress, options, {"timeout": 77}, *effects, must_restart)
@@ -1204,7 +1205,7 @@ def test_plan_checks_selected_hosts_and_reports_where_pending_config_edits_are_k
         answer("redis-3", rc=None, msg="Missing sudo password"),
     ]
     found = plan(asked(with_files(), answers=answers))
-    assert found["edits"] == {"hosts": ["redis-1"], "are_copied": False, "lent": {}}
+    assert found["edits"] == {"hosts": ["redis-1"], "are_copied": False, "lent": {}, "read_only": {}}
     assert found["lines"][3] == "redis-1: keeps any pending edits of /a"
     assert found["lines"][4].startswith(
         "redis-1: the included files have no effect on hz, which an earlier CONFIG REWRITE"
@@ -1222,11 +1223,20 @@ def test_plan_checks_selected_hosts_and_reports_where_pending_config_edits_are_k
     )
 
 
-@pytest.mark.parametrize(("wanted", "named"), [("redis-1,redis-2", ["redis-3"]), ("redis-2", []), ("", [])])
-def test_plan_warns_that_switchover_erases_config_edits_on_unselected_hosts(wanted: str, named: list[str]) -> None:
-    said = ": is not in rolling_hosts, so a switchover may erase any pending edits of /etc/my redis.conf"
-    lines = plan(asked(with_files(), wanted=wanted))["lines"]
-    assert [line.removesuffix(said) for line in lines if "rolling_hosts" in line] == named
+@pytest.mark.parametrize(
+    ("wanted", "limit", "visited", "named"),
+    [
+        ("redis-1", "", "123", []),
+        ("redis-1", "redis-1,redis-2", "12", ["redis-3"]),
+        ("redis-2", "", "2", []),
+        ("", "", "123", []),
+    ],
+)
+def test_edits_are_kept_on_each_host_that_a_switchover_rewrites(wanted, limit, visited, named) -> None:
+    said = ": is outside --limit, so a switchover may erase any pending edits of /etc/my redis.conf"
+    found = plan(asked(with_files(), wanted=wanted, selected=limit))
+    assert [call["host"] for call in found["calls"]] == found["edits"]["hosts"] == [f"redis-{it}" for it in visited]
+    assert [line.removesuffix(said) for line in found["lines"] if "may erase" in line] == named
 
 
 @pytest.mark.parametrize(

@@ -65,6 +65,9 @@ def planned(host: str, own: dict[str, Any], seen: dict[str, Any], **more: Any) -
 SUPERVISED = units("", "redis-sentinel", "supervisor", more=f"within {NODE_PID} supervisor\n")
 UNUSED_DEFAULT = "stopped redis-server\ndisabled redis-server\n"
 MAIN_PROCESS = f"server redis-server\nmain redis-server {NODE_PID}\n"
+FOREIGN = "server redis-server\nmain redis-server 9\nother redis-server 9\n"
+OTHER_SENTINEL = "server redis-sentinel\nmain redis-sentinel 8\nother redis-sentinel 8\n"
+NO_UNIT = "no unit of systemd was found that restarts the server on port 6379"
 STOPPED = {"server": {"pid": 0}}
 CASES: dict[str, tuple[str, dict[str, Any], dict[str, Any], str, str]] = {
     "all is there": (BOTH, {}, units(*DEFAULTS), "", ""),
@@ -73,6 +76,11 @@ CASES: dict[str, tuple[str, dict[str, Any], dict[str, Any], str, str]] = {
     "default services that may start containers": (BOTH, {}, has(*DEFAULTS), "", ""),
     "cgroups that name no unit": (NODE, {}, has("redis-server", more=MAIN_PROCESS), "", ""),
     "a container": (BOTH, {}, units("", "redis-sentinel"), "refusal", "restarts the server on port 6379 and nothing"),
+    "only a wrapper of the Sentinel": (BOTH, {}, has("redis-sentinel"), "refusal", NO_UNIT),
+    "a foreign server beside ours": (NODE, {}, units("a", "", "redis-server", more=FOREIGN), "", ""),
+    "a foreign server in the default unit": (NODE, {}, has("redis-server", more=FOREIGN), "refusal", NO_UNIT),
+    "a foreign server in a wrapper": (NODE, {}, has("redis-server", more="other redis-server 9"), "refusal", NO_UNIT),
+    "a foreign server, and ours is stopped": (NODE, STOPPED, has("redis-server", more=FOREIGN), "refusal", NO_UNIT),
     "a supervisor": (BOTH, {}, SUPERVISED, "refusal", "port 6379 (in the unit supervisor) and nothing else"),
     "a supervisor and an upgrade": (BOTH, UPGRADE, SUPERVISED, "refusal", "(in the unit supervisor)"),
     "a supervisor and a reboot": (BOTH, REBOOT, SUPERVISED, "", ""),
@@ -115,7 +123,8 @@ CASES: dict[str, tuple[str, dict[str, Any], dict[str, Any], str, str]] = {
     "a held package": (NODE, UPGRADE, has(*DEFAULTS, more="held redis"), "warnings", "held package: redis."),
     "the master's machine": (BOTH, {}, on(1), "refusal", "master 192.0.2.1:6379, which belongs to redis-1. A restart"),
     "the master's machine after a hook": (BOTH, REBOOT | HOOK, on(1), "refusal", "of the master"),
-    "the master's machine for own tasks": (BOTH, OWN_TASKS, on(1), "warnings", "of the master"),
+    "the master's machine for own tasks": (BOTH, OWN_TASKS, on(1), "refusal", "add host_login to rolling_waivers."),
+    "the master's machine, and nothing to restart": (BOTH, listed(), on(1), "warnings", "of the master"),
     "a replica's machine": (BOTH, {}, on(2), "refusal", "replica 192.0.2.2:6379, which belongs to redis-2."),
     "its own machine": (BOTH, {}, on(3), "", ""),
     "a machine that it shares": (BOTH, {}, on(1, 3), "", ""),
@@ -150,11 +159,31 @@ def test_plan_refuses_only_a_maintenance_that_is_sure_to_fail(case: str) -> None
     )
 
 
+@pytest.mark.parametrize(("own", "is_refused"), [(OWN_TASKS, False), ({}, True)])
+def test_only_own_tasks_may_run_with_a_login_on_another_machine(own: dict[str, Any], is_refused: bool) -> None:
+    found = planned(BOTH, own, on(1), waivers="host_login")
+    assert (bool(found["refusal"]), "of the master" in "".join(found["notes"])) == (is_refused, not is_refused)
+
+
 RESTARTS = {
     "Debian": (BOTH, {}, units(*DEFAULTS), DEFAULTS),
     "own names": (BOTH, {}, units("store", "watch"), ["store", "watch"]),
     "a default that is stopped": (NODE, {}, units("a", "", "redis-server", more=UNUSED_DEFAULT), ["a"]),
-    "a default that is running": (BOTH, {}, units("a", "b", "redis-server"), ["a", "redis-server", "b"]),
+    "a default that is running": (BOTH, {}, units("a", "b", "redis-server"), ["a", "b"]),
+    "a wrapper": (BOTH, {}, units("", "b", "redis-server", more="within 11 redis-server"), ["redis-server", "b"]),
+    "a wrapper of both": (
+        BOTH,
+        {},
+        has(*DEFAULTS, more="within 11 redis-server\nwithin 22 redis-server"),
+        DEFAULTS[:1],
+    ),
+    "a foreign Sentinel": (NODE, {}, units("a", "", "redis-sentinel", more=OTHER_SENTINEL), ["a"]),
+    "our Sentinel at a second address": (
+        NODE,
+        {"unmatched_pids": ["8"]},
+        units("a", "", "redis-sentinel", more=OTHER_SENTINEL),
+        ["a", "redis-sentinel"],
+    ),
     "a default that is an alias": (NODE, {}, units("a", "", "redis-server", more="unit redis-server a"), ["a"]),
     "never the supervisor": (BOTH, {}, SUPERVISED, ["redis-sentinel"]),
     "nor if it was the server's own earlier": (
@@ -164,11 +193,13 @@ RESTARTS = {
         ["redis-sentinel"],
     ),
     "the unit that an earlier run has seen": (NODE, {"server": {"pid": 0, "unit": "a"}}, has("a"), ["a"]),
-    "the default for a server that nobody has seen": (NODE, STOPPED, has(*DEFAULTS, more=UNUSED_DEFAULT), DEFAULTS),
+    "the default for a server that nobody has seen": (NODE, STOPPED, has(*DEFAULTS, more=UNUSED_DEFAULT), DEFAULTS[:1]),
     "the user's list": (BOTH, listed(*DEFAULTS), units("a", "b"), DEFAULTS),
     "init scripts on a node's host": (NODE, {}, has("redis-server", manager=""), ["redis-server"]),
-    "init scripts, and a package to come": (SENTINEL, UPGRADE, has("redis-sentinel", manager=""), DEFAULTS),
-    "an unknown manager": (NODE, {}, has(manager=""), DEFAULTS),
+    "init scripts, and a package to come": (SENTINEL, UPGRADE, has("redis-sentinel", manager=""), DEFAULTS[1:]),
+    "the init script of a foreign node": (SENTINEL, {}, has(*DEFAULTS, manager=""), DEFAULTS[1:]),
+    "init scripts, and a Sentinel somewhere": (NODE, {"unmatched_pids": ["8"]}, has(*DEFAULTS, manager=""), DEFAULTS),
+    "an unknown manager": (BOTH, {}, has(manager=""), DEFAULTS),
     "a reboot": (BOTH, REBOOT, units(*DEFAULTS), []),
 }
 
@@ -185,6 +216,7 @@ SINCE_THE_PLAN = {
     "a hook has stopped a service": ({}, has("redis-server"), has("redis-server", more=UNUSED_DEFAULT), DEFAULTS[:1]),
     "a hook has opened the host": ({}, NO_SSH, units("a", "b"), ["a", "b"]),
     "the package would restart it": (UPGRADE | listed("a"), has("a"), has("a", more=REPLACED), ["a", "redis-server"]),
+    "not a foreign one": (UPGRADE | listed("a"), has("a"), has("a", more=REPLACED + FOREIGN), ["a"]),
     "it was replaced before": (UPGRADE | listed("a"), has("a", more=REPLACED), has("a", more=REPLACED), ["a"]),
     "no upgrade": (listed("a"), has("a"), has("a", more=REPLACED), ["a"]),
 }

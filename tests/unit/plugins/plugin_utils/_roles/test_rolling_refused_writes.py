@@ -22,13 +22,24 @@ from unit.plugins.plugin_utils._roles.test_rolling import asked, master
         ((1, 2, 3), 2, 10, "redis-2", True),
     ],
 )
-def test_plan_warns_if_min_replicas_to_write_will_block_writes_during_maintenance(
+def test_plan_refuses_if_min_replicas_to_write_will_block_writes_during_maintenance(
     hosts: tuple[int, ...], demanded: int, max_lag_s: int, wanted: str, is_said: bool
 ) -> None:
     shop = master(6379, hosts)
     for node in shop["nodes"]:
         node |= {"min_replicas_to_write": demanded, "min_replicas_max_lag_s": max_lag_s}
-    found = plan(asked({"shop": shop}, min_replicas=0, wanted=wanted))
+    said = "shop would refuse writes while a node is down, because fewer replicas"
+    refusal = plan(asked({"shop": shop}, min_replicas=0, wanted=wanted))["refusal"]
+    assert (refusal.startswith(said), "add min_replicas to waivers" in refusal) == (is_said, is_said)
+    found = plan(asked({"shop": shop}, min_replicas=0, wanted=wanted, waivers="min_replicas"))
     assert found["order"] == [wanted]
-    said = "shop may refuse writes while a node is down, because fewer replicas"
     assert (said in found["summary"], said in " ".join(found["lines"])) == (is_said, is_said)
+
+
+def test_resumed_run_counts_the_nodes_of_the_unfinished_host_as_back() -> None:
+    begun = {**plan(asked({"shop": master(6379, (1, 2, 3))}))["state"], "in_hand": ["redis-3"], "is_drained": True}
+    shop = master(6379, (1, 2, 3), state="unreachable")
+    for node in shop["nodes"]:
+        node |= {"min_replicas_to_write": 1, "min_replicas_max_lag_s": 10}
+    found = plan(asked({"shop": shop}, state=begun))
+    assert (found["order"], "refuse writes" in found["summary"]) == (["redis-3", "redis-2", "redis-1"], False)

@@ -14,7 +14,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.r
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import read_record
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.moves import master_lines
-from unit.plugins.plugin_utils._roles.test_rolling import Visit, answer, asked, at, begin, master, row, with_files
+from unit.plugins.plugin_utils._roles.test_rolling import Visit, asked, at, begin, master, row, with_files
 
 NODE, SENTINEL = "192.0.2.2:6379", "192.0.2.2:26379"
 OLD = ("first", "7.0.15", "a")
@@ -82,22 +82,72 @@ def test_host_that_an_older_release_has_begun_is_not_said_to_be_untouched():
     assert headline(end["state"]).endswith("Not known to be restarted: 2 servers on redis-2.")
 
 
+SWITCHED = {"moves": [{**row("shop", "switched", 1, 2), "lossless": True}]}
+
+
+@pytest.mark.parametrize("is_drained", [False, True])
+def test_summary_vouches_only_for_the_switchovers_if_a_node_may_have_restarted_between_two_runs(is_drained):
+    first = {**plan(asked(with_files()))["state"], "in_hand": ["redis-2"], "is_drained": is_drained}
+    said = headline({**plan(asked(with_files(), state=first))["state"], **SWITCHED})
+    assert ("was lost. " in f"{said} ", "was lost in the switchovers" in said) == (not is_drained, is_drained)
+
+
 @pytest.mark.parametrize(
-    ("seen", "more", "is_vouched"),
+    ("found", "line", "is_vouched"),
+    [("replica", "", True), ("demoted", "before it took a write", True), ("unseen", "could not watch", False)],
+)
+def test_summary_vouches_for_the_restart_only_if_the_watcher_has_seen_it(found, line, is_vouched):
+    waits = [{"settled": False, "watcher_file": "/f"}, {"settled": True, "returns": {NODE: found}}]
+    visit = Visit(at(["redis-2"], topology=topology(), wait_for_servers=waits), ("check", "watch", "verify", "release"))
+    assert visit.arguments["wait_for_servers"]["_watch"] == {"nodes": {"shop": [NODE]}, "file": "/f"}
+    assert [line in it for it in visit.lines[1:]] == [True] * bool(line)
+    said = headline({**visit.state, **SWITCHED})
+    assert ("No acknowledged write was lost." in said, "could not watch" in said) == (is_vouched, not is_vouched)
+
+
+@pytest.mark.parametrize(
+    ("edits", "more", "gated", "unsaved"),
     [
-        ("kept 1 /a", {}, True),
-        ("read_only /a\nkept 1 /a", {}, False),
-        ("read_only /a\nlendable /a\nkept 1 /a", {}, True),
-        ("unreachable /a", {}, False),
-        ("kept 1 /a", {"rewrite_config": False}, False),
-        ("kept 1 /a", {"looks": {"redis-2": {"maintenance": "/own.yml"}}}, False),
+        ({}, {}, True, False),
+        ({}, {"rewrite_config": False}, True, True),
+        ({"read_only": {"redis-2": ["/etc/my redis.conf"]}}, {}, True, True),
+        ({key: {"redis-2": ["/etc/my redis.conf"]} for key in ("read_only", "lent")}, {}, False, False),
     ],
 )
-def test_summary_vouches_only_for_the_switchovers_if_a_node_may_restart_as_a_master(seen, more, is_vouched):
-    first = plan(asked(with_files(), answers=[answer("redis-2", seen)], **more))["state"]
-    resumed = plan(asked(with_files(), state={**first, "done": ["redis-2"]}))["state"]
-    said = headline({**resumed, "moves": [{**row("shop", "switched", 1, 2), "lossless": True}]})
-    assert ("was lost. " in f"{said} ", "was lost in the switchovers" in said) == (is_vouched, not is_vouched)
+def test_clients_can_stop_the_restart_of_a_node_whose_role_is_neither_saved_nor_lent(edits, more, gated, unsaved):
+    seen = at(["redis-2"], topology={"masters": with_files()}, edits=edits)
+    asked_for = Visit(seen, ("check", "watch"), **more).arguments["wait_for_servers"]["_watch"]
+    assert (asked_for["gated"], asked_for["unsaved"]) == ([NODE] * gated, [NODE] * unsaved)
+    waived = Visit({**seen, "waivers": "refused_clients"}, ("check", "watch"), **more)
+    assert waived.arguments["wait_for_servers"]["_watch"]["gated"] == []
+
+
+def test_stop_at_the_gate_names_the_clients_and_the_waiver():
+    gate = {"settled": False, "endangered": {NODE: "keeps refusing the writes of A"}}
+    stopped = Visit(at(["redis-2"], wait_for_servers=gate), ("check", "watch")).stopped
+    assert f"{NODE} does not save its role, and keeps refusing the writes of A." in stopped["msg"]
+    assert (stopped["stage"], "add refused_clients to waivers" in stopped["msg"]) == ("watch", True)
+
+
+def test_run_is_not_green_if_a_node_went_down_as_the_master_and_later_summaries_still_say_so():
+    wait = {"settled": True, "returns": {NODE: "was_master"}}
+    visit = Visit(at(["redis-2"], wait_for_servers=wait), ("check", "verify", "release"))
+    said = f"{NODE} became the master during its maintenance, and went down without a switchover"
+    assert (visit.stopped["stage"], said in visit.stopped["msg"]) == ("maintenance", True)
+    assert headline(visit.state).startswith(said)
+
+
+def test_master_that_has_moved_back_stops_the_run_before_the_maintenance():
+    stopped = Visit(
+        at(["redis-2"], wait_for_servers={"settled": False, "masters": ["shop"]}), ("check", "watch")
+    ).stopped
+    assert (stopped["stage"], "the master of shop has moved to this host" in stopped["msg"]) == ("watch", True)
+
+
+@pytest.mark.parametrize("after_tasks", ["", "/after.yml"])
+def test_nodes_may_be_promoted_again_in_the_users_last_tasks(after_tasks):
+    visit = Visit(at(["redis-2"], servers=[NODE]), ("check", "verify"), after_tasks=after_tasks)
+    assert visit.arguments["topology_info"] == {"_lock": {"maintained": [] if after_tasks else [NODE]}}
 
 
 def test_switchover_that_was_shown_stays_recorded_if_its_drain_is_killed():
@@ -150,6 +200,10 @@ def test_node_that_neither_stops_nor_saves_is_given_up_within_a_minute():
 def test_node_that_saves_and_loads_for_ten_minutes_each_is_awaited():
     failure, lines, took_s = restarted(STUCK, *[SAVING] * 60, STUCK, *[LOADING] * 60, "done")
     assert (failure, len(lines), took_s) == ("", 122, 1230)
+
+
+def test_restart_names_the_unit_that_it_has_spread_to():
+    assert restarted(f"unit part\n{STUCK}")[0].startswith("part has not stopped yet")
 
 
 def test_rolling_timeout_limits_every_restart():

@@ -1,0 +1,206 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Runs the watchers of a rolling maintenance in a process of their own, which outlives the module and a killed run.
+
+That process tells what it has seen in a temporary file, which holds no secret. Deleting the file ends it.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+import tempfile
+import threading
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import closing, suppress
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+from .._client.background import detach
+from .._client.clock import Clock
+from .._client.polling import polling_loop
+from .._client.pool import ConnectionPool
+from .._client.snapshots import take_snapshots
+from .._model.address import Address, parse_address
+from .._model.errors import ServerError
+from .._model.replies import parse_client_list
+from .._model.rolling_lock import FREE_AFTER_S, holders
+from .._model.snapshot import Snapshot
+from .._state.node_remedies import hold_before_demotion, hold_remedy
+from .._state.node_state import is_loading
+from .._wait.second_masters import Return, second_masters
+from .gate import endangered
+from .watcher import DECISION_S, Watcher
+
+CONNECT_TIMEOUT_S = 1.0
+"""A Sentinel that is down with its host must not use up the time for which a node is fenced."""
+LOOK_FOR_RUN_S = 3.0
+DESERTED_S = 5
+"""After so long without any Sentinel, nothing could be decided, and the addresses may soon be somebody else's."""
+
+
+def begin_watch(
+    pool: ConnectionPool,
+    rewrite: bool,
+    timeout_s: float,
+    nodes: Mapping[str, Sequence[str]],
+    gated: Sequence[str],
+    unsaved: Sequence[str],
+) -> dict[str, Any]:
+    """Start to watch the ``nodes`` of each master, unless one is a master, or is in ``gated`` and endangered by clients."""
+    if found := endangered(pool, map(parse_address, gated), list(map(parse_address, unsaved))):
+        return {"watcher_file": "", "endangered": {str(node): clients for node, clients in found.items()}}
+    snapshots = take_snapshots(pool, nodes)
+    for name, them in nodes.items():
+        if any(snapshots[name].same(parse_address(it), snapshots[name].master_address) for it in them):
+            return {"watcher_file": "", "masters": [name]}
+    watchers = [it for name, them in nodes.items() for it in _watchers(pool, snapshots[name], them, rewrite)]
+    pool.close()
+    with suppress(OSError):
+        return {"watcher_file": _start(watchers, timeout_s) if watchers else ""}
+    return {"watcher_file": ""}
+
+
+def end_watch(
+    pool: ConnectionPool,
+    snapshots: Mapping[str, Snapshot],
+    rewrite: bool,
+    is_settled: bool,
+    nodes: Mapping[str, Sequence[str]],
+    file: str,
+) -> dict[str, Any]:
+    """Return how the ``nodes`` have come back, and fail if one has taken a write. End the watch once ``is_settled``.
+
+    A second master that the watcher has missed is dealt with now.
+    """
+    views = {it: snapshots[name].node(parse_address(it)) for name, them in nodes.items() for it in them}
+    running = {it: view for it, view in views.items() if view and view.run_id and not is_loading(view)}
+    returns, is_changed = _read(file, {it: view.run_id for it, view in running.items()}), False
+    for name, them in nodes.items():
+        missed = [parse_address(it) for it in them if returns.get(it) == Return.UNSEEN]
+        for watcher in _watchers(pool, snapshots[name], map(str, second_masters(snapshots[name], missed)), rewrite):
+            with closing(watcher.pool):
+                # Its statistics say nothing about an earlier restart, so it stays unseen at best.
+                found, is_changed = max(Return.UNSEEN, watcher.end_second_master(), key=list(Return).index), True
+                returns[str(watcher.node.address)] = found
+    result = {"returns": {node: str(it) for node, it in returns.items()}, "changed": is_changed}
+    for name, them in nodes.items():
+        if written := [it for it in them if returns.get(it) in (Return.HELD, Return.WRITTEN)]:
+            return {**result, **_failure(take_snapshots(pool, [name])[name], written[0], returns[written[0]])}
+    if is_settled and file:
+        Path(file).unlink(missing_ok=True)
+    return result
+
+
+def _failure(snapshot: Snapshot, node: str, found: Return) -> dict[str, Any]:
+    text = f"{node} came back as a second master, and took writes that the master lacks"
+    if found == Return.HELD:
+        text, remedy = f"{text}. It is held, so that no resync erases them", hold_remedy(snapshot)
+    else:
+        text, remedy = f"{text}. It could not be held", hold_before_demotion(snapshot, [parse_address(node)])
+    return {"failed": True, "settled": False, "error": "node_held", "msg": f"{text}.", "remedy": remedy}
+
+
+def _watchers(pool: ConnectionPool, snapshot: Snapshot, nodes: Iterable[str], rewrite: bool) -> list[Watcher]:
+    """Return a watcher for each of these nodes but the master. One that is down is taken to be like the master."""
+    if (master := snapshot.node(snapshot.master_address)) is None:
+        return []
+    options = replace(
+        pool.options,
+        sentinels=tuple(view.address for view in snapshot.present_sentinels),
+        connect_timeout_s=CONNECT_TIMEOUT_S,
+    )
+    views = [
+        node if node.role and not node.is_master else replace(master, address=node.address, run_id="")
+        for node in map(snapshot.node, map(parse_address, nodes))
+        if node is not None and node is not master
+    ]
+    watchers = [Watcher(ConnectionPool(options), snapshot.master_name, master.address, view, rewrite) for view in views]
+    for watcher in watchers:
+        watcher.pool.loopbacks = pool.loopbacks
+    return watchers
+
+
+def _start(watchers: Sequence[Watcher], timeout_s: float) -> str:
+    """Start the process, and return the path of its file."""
+    handle, path = tempfile.mkstemp(prefix="redis_ha_watcher_")
+
+    def tell(node: Address, run_id: str, found: Return) -> None:
+        os.write(handle, f"{node} {run_id} {found.value}\n".encode())
+
+    for watcher in watchers:
+        watcher.fellows = len(watchers)
+        tell(watcher.node.address, watcher.node.run_id, Return.REPLICA)
+
+    def watch() -> None:
+        sys.setswitchinterval(0.001)
+        over = threading.Event()
+        threads = [threading.Thread(target=it.watch, args=(over.is_set, tell)) for it in watchers]
+        before = [it.node.run_id for it in watchers]
+        for thread in threads:
+            thread.start()
+        _wait_while_needed(watchers, before, Path(path), timeout_s)
+        over.set()
+        for thread in threads:
+            thread.join()
+        Path(path).unlink()
+
+    detach(watch)
+    os.close(handle)
+    return path
+
+
+def _wait_while_needed(watchers: Sequence[Watcher], before: Sequence[str], file: Path, timeout_s: float) -> None:
+    """Return when the run has deleted ``file``, or has ended and needs the watchers no longer.
+
+    While the run lives, a node that is back may restart again, as after an upgrade and then a reboot. Its lock shows
+    that it lives. After that the watchers end when the nodes are back, another run takes over, or after ``timeout_s``.
+    """
+    with closing(watchers[0].pool.another()) as pool:
+        own: set[str] = set()
+        runs: set[str] = set()
+        heard_s = alive_s = 0.0
+        looked_s = -LOOK_FOR_RUN_S
+        for now_s in polling_loop(Clock(), 0.2):
+            is_down = any(it.is_down for it in watchers)
+            if now_s - looked_s >= LOOK_FOR_RUN_S:
+                runs, looked_s = _runs(pool, watchers[0].master), now_s
+                own = own or runs
+                alive_s = now_s if own & runs else alive_s
+                heard_s = now_s if not is_down or _has_sentinel(pool) else heard_s
+            is_back = all(it.node.run_id != run_id for it, run_id in zip(watchers, before))
+            has_ended = bool(own) and now_s - alive_s > FREE_AFTER_S
+            is_done = not is_down and (bool(runs - own) or (has_ended and is_back))
+            if is_done or not file.exists() or looked_s - heard_s > DESERTED_S or now_s - alive_s > timeout_s:
+                return
+
+
+def _runs(pool: ConnectionPool, node: Address) -> set[str]:
+    """Return the rolling maintenances that hold the lock on a node."""
+    with suppress(ServerError):
+        return set(holders(parse_client_list(pool.node(node).query("CLIENT", "LIST"))))
+    return set()
+
+
+def _has_sentinel(pool: ConnectionPool) -> bool:
+    answers = pool.gather(pool.options.sentinels, lambda it: pool.sentinel(it).query("INFO", "server"))
+    return not all(isinstance(it, ServerError) for it in answers.values())
+
+
+def _read(path: str, run_ids: Mapping[str, str]) -> dict[str, Return]:
+    """Return the worst return of each node. ``run_ids`` has the present processes of those to wait a moment for."""
+    rows: list[list[str]] = []
+    # The file is missing if the watchers have ended, or if they ran on another delegate.
+    with suppress(OSError):
+        for _waited_s in polling_loop(Clock(), 0.05, DECISION_S):
+            rows = [line.split(" ") for line in Path(path).read_text("utf-8").splitlines()]
+            if run_ids.items() <= {(node, run_id) for node, run_id, _found in rows}:
+                break
+    seen = {(node, run_id) for node, run_id, _found in rows}
+    found = [(node, Return(it)) for node, _run_id, it in rows]
+    found += [(node, Return.UNSEEN) for node, _run_id in run_ids.items() - seen]
+    return dict(sorted(found, key=lambda it: list(Return).index(it[1])))

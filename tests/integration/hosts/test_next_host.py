@@ -1,0 +1,84 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A change that would break every host stops at the first, and the printed remedy or consent lets the run go on."""
+
+from __future__ import annotations
+
+import pytest
+from integration.hosts.test_units import ONLY_B, roll, starts_since
+
+from lab.hosts.site import Site
+
+pytestmark = pytest.mark.timeout(900)
+
+ONLY_B_RESTARTED = {("redis-b", 6379): 1, ("redis-b", 26379): 1}
+UNIT = "/lib/systemd/system/redis-server.service"
+
+
+def set_everywhere(site, *setting):
+    for host in site.hosts:
+        site.command(host, 6379, "CONFIG", "SET", *setting)
+
+
+def test_min_replicas_to_write_that_cannot_be_met_refuses_the_plan(workspace):
+    with Site(workspace, node_config=["min-replicas-to-write 2"]) as site:
+        assert "add min_replicas to waivers" in roll(site, "restart", check=True).message
+        waived = roll(site, "restart", waivers="min_replicas", **ONLY_B)
+        assert waived.succeeded, waived.stdout
+        set_everywhere(site, "min-replicas-to-write", "1")
+        assert roll(site, "restart", check=True).succeeded
+
+
+@pytest.mark.ci
+def test_upgrade_that_makes_the_dir_read_only_stops_at_the_first_host(workspace):
+    with Site(workspace) as site:
+        site.b.run(f"""
+            install -d -o redis /srv/data; echo 'dir /srv/data' >>/etc/redis/redis.conf; cp -a /var/lib/redis/* /srv/data
+            sed -i '/^ReadWritePaths=-.var.lib.redis/a ReadWritePaths=/srv/data' {UNIT}
+            systemctl daemon-reload; systemctl restart redis-server
+        """)
+        site.wait_until_healthy()
+        before = site.processes()
+        stopped = roll(site, "upgrade", rolling_hosts="redis-b,redis-c")
+        assert f"the dir of {site.b.address}:6379 is no longer writable" in stopped.message, stopped.stdout
+        assert starts_since(site, before) == ONLY_B_RESTARTED
+        site.b.write("/etc/systemd/system/redis-server.service.d/dir.conf", "[Service]\nReadWritePaths=/srv/data\n")
+        resumed = roll(site, "upgrade", rolling_hosts="redis-b,redis-c")
+        assert (resumed.succeeded, site.command(site.b, 6379, "SAVE")) == (True, "OK"), resumed.stdout
+
+
+def test_dir_of_another_owner_stops_also_the_resumed_run_until_it_is_waived(workspace):
+    with Site(workspace) as site:
+        tasks = site.project / "own.yml"
+        tasks.write_text("- {ansible.builtin.command: 'chown root:root /var/lib/redis', become: true}")
+        for _attempt in range(2):
+            assert "add dir_writable to waivers" in roll(site, str(tasks), **ONLY_B).message
+        assert roll(site, str(tasks), waivers="dir_writable", **ONLY_B).succeeded
+        assert roll(site, str(tasks), **ONLY_B).succeeded, "it could not write before either"
+
+
+def test_restart_that_drops_appendonly_stops_at_the_first_host_and_other_settings_are_told(workspace):
+    with Site(workspace) as site:
+        set_everywhere(site, "appendonly", "yes", "maxmemory", "100000000")
+        before = site.processes()
+        for restarts in (1, 2):
+            stopped = roll(site, "restart")
+            assert f"appendonly was on before, and is now off on {site.b.address}" in stopped.message, stopped.stdout
+            assert starts_since(site, before) == dict.fromkeys(ONLY_B_RESTARTED, restarts)
+        for host in site.hosts:
+            host.run("echo 'appendonly yes' >>/etc/redis/redis.conf")
+        resumed = roll(site, "restart")
+        assert resumed.succeeded, resumed.stdout
+        assert "now has maxmemory 0 instead of 100000000" in resumed.stdout.partition("1 of 3 hosts are done")[0]
+        assert {site.command(host, 6379, "CONFIG", "GET", "appendonly")[1] for host in site.hosts} == {"yes"}
+
+
+def test_edits_are_kept_on_hosts_that_are_not_maintained(workspace):
+    with Site(workspace) as site:
+        for host in site.hosts:
+            host.run("echo 'maxmemory 123mb' >>/etc/redis/redis.conf")
+        before = site.processes()
+        run = roll(site, "restart", rolling_hosts="redis-a", rolling_give_back=True)
+        assert (run.succeeded, {host for host, _port in starts_since(site, before)}) == (True, {"redis-a"}), run.stdout
+        assert ["maxmemory 123mb" in host.read("/etc/redis/redis.conf") for host in site.hosts] == [True] * 3

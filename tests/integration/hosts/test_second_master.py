@@ -1,0 +1,117 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A node that cannot keep its role takes no write as a second master. Writers outside the hosts are the judges."""
+
+from __future__ import annotations
+
+import contextlib
+import re
+from collections.abc import Iterator
+
+import pytest
+
+from lab.clients.haproxy import AS_ADVISED, Haproxy
+from lab.clients.writers import Writer
+from lab.hosts.layouts import DEBIAN, Layout, Service
+from lab.hosts.site import Site
+
+PLAYBOOK = "redis_ha.sentinel.rolling_maintenance"
+FILE = "/etc/store/redis.conf"
+UNIT = f"[Service]\nExecStart=\nExecStart=/usr/bin/redis-server {FILE} --supervised systemd --daemonize no\n"
+ROOTS_FOLDER = Layout(
+    "roots_folder",
+    (Service("redis-server", 6379, FILE, "mymaster"),),
+    DEBIAN.sentinel,
+    {"/etc/systemd/system/redis-server.service.d/file.conf": UNIT},
+)
+DEMOTED = "came back as a second master, and was demoted before it took a write"
+RESET = """
+- name: Reset both files, and restart the servers
+  ansible.builtin.shell: |
+    systemctl stop redis-sentinel
+    sed -i '/^replicaof/d' /etc/redis/redis.conf
+    cp /root/sentinel.conf /etc/redis/sentinel.conf
+    systemctl restart redis-server
+    systemctl start redis-sentinel
+    sleep 2
+  become: true
+"""
+INSTALL = f"""
+- name: Install redis.conf
+  ansible.builtin.copy: {{src: /root/redis.conf, remote_src: true, dest: {FILE}}}
+  become: true
+  register: installed
+- name: Restart the node
+  ansible.builtin.command: systemctl restart redis-server
+  become: true
+  when: installed is changed
+"""
+
+
+@contextlib.contextmanager
+def no_write_is_lost(site: Site, *more: Writer) -> Iterator[None]:
+    """Write through Sentinel and through HAProxy. In the end, the master must have each acknowledged write."""
+    with contextlib.ExitStack() as stack:
+        proxy = stack.enter_context(Haproxy(site, AS_ADVISED))
+        writers = [Writer.asking(site.sentinel_addresses), Writer.at(proxy.address), *more]
+        for writer in writers:
+            stack.enter_context(writer)
+        yield
+    assert all(writer.acknowledged for writer in writers)
+    assert [writer.missing_on(f"{site.master().address}:6379") for writer in writers] == [0] * len(writers)
+
+
+def maintain_first_host(site: Site, maintenance: str, **more):
+    return site.run(PLAYBOOK, {"rolling_maintenance_tasks": maintenance, "rolling_hosts": "redis-a", **more})
+
+
+def forbid_lending(site: Site) -> None:
+    """The run writes no role into a symbolic link."""
+    site.a.run(f"mv {FILE} {FILE}.real; ln -s {FILE}.real {FILE}")
+
+
+@pytest.mark.ci
+def test_own_tasks_that_reset_both_files_lose_no_write(workspace):
+    with Site(workspace) as site:
+        site.a.run("cp /etc/redis/sentinel.conf /root/")
+        (site.project / "reset.yml").write_text(RESET)
+        with no_write_is_lost(site):
+            run = maintain_first_host(site, str(site.project / "reset.yml"))
+        assert (run.succeeded, DEMOTED in run.stdout) == (True, True), run.stdout
+
+
+def test_reboot_with_a_read_only_file_loses_no_write_when_a_delegate_watches(workspace):
+    with Site(workspace, ROOTS_FOLDER) as site:
+        forbid_lending(site)
+        with no_write_is_lost(site):
+            run = maintain_first_host(site, "reboot", redis_ha_delegate_to="redis-c")
+        assert (run.succeeded, DEMOTED in run.stdout) == (True, True), run.stdout
+        assert site.c.run("ls /tmp | grep redis_ha_watcher", check=False) == ""
+
+
+def test_writer_with_a_fixed_address_stops_the_run_before_the_restart_until_it_is_gone(workspace):
+    with Site(workspace, ROOTS_FOLDER) as site:
+        forbid_lending(site)
+        fixed = Writer.at(f"{site.a.address}:6379")
+        with no_write_is_lost(site, fixed):
+            stopped = maintain_first_host(site, "restart")
+            starts = site.processes()["redis-a", 6379].starts
+            fixed.over.set()
+            resumed = maintain_first_host(site, "restart")
+        assert (stopped.succeeded, starts) == (False, 1), stopped.stdout
+        assert "does not save its role, and keeps refusing the writes of" in stopped.message
+        assert "add refused_clients to waivers" in stopped.message
+        assert re.search(rf"failback +ansible-playbook .*{site.a.address}:6379", stopped.stdout), stopped.stdout
+        assert (resumed.succeeded, DEMOTED in resumed.stdout) == (True, True), resumed.stdout
+
+
+def test_own_tasks_find_a_read_only_file_untouched(workspace):
+    with Site(workspace, ROOTS_FOLDER) as site:
+        site.a.run(f"chown root {FILE}; chmod 644 {FILE}; cp {FILE} /root/")
+        (site.project / "install.yml").write_text(INSTALL)
+        with no_write_is_lost(site):
+            run = maintain_first_host(site, str(site.project / "install.yml"))
+        assert run.succeeded, run.stdout
+        assert not run.result("Install redis.conf")["changed"]
+        assert site.processes()["redis-a", 6379].starts == 1

@@ -1,0 +1,97 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""While a rolling maintenance works on a host, no other command of ours makes that host's node the master."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import signal
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+from lab.hosts.commands import wait_until
+from lab.hosts.site import Site
+
+pytestmark = pytest.mark.timeout(900)
+
+COMMAND = (
+    "ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory -e rolling_maintenance_tasks=slow.yml "
+    "-e rolling_hosts=redis-b"
+)
+FAILOVER = "ansible-playbook redis_ha.sentinel.failover -i inventory -e master_name=mymaster"
+SLOW = """
+- name: Wait for the test, unless this run is the second
+  ansible.builtin.shell: test -e /tmp/waiting || { touch /tmp/waiting; until [ -e /tmp/go ]; do sleep 0.1; done; }
+- name: Restart the node
+  ansible.builtin.command: systemctl restart redis-server
+  become: true
+"""
+
+
+@contextlib.contextmanager
+def waiting_on_b(site, more=""):
+    """Yield the future of a run that waits in a slow task, which ends with the `with` block."""
+    (site.project / "slow.yml").write_text(SLOW)
+    with ThreadPoolExecutor(1) as threads:
+        first = threads.submit(site.type, f"echo $$ >pid && exec {COMMAND} {more}")
+        try:
+            wait_until(lambda: first.done() or site.b.run("ls /tmp/waiting", check=False), "the slow task")
+            assert not first.done(), first.result()[1]
+            yield first
+        finally:
+            site.b.run("touch /tmp/go")
+
+
+@pytest.mark.parametrize("more", [pytest.param("", marks=pytest.mark.ci), "-e redis_ha_delegate_to=redis-c"])
+def test_second_run_and_a_switchover_to_the_host_are_refused_while_the_first_lives(workspace, more):
+    with Site(workspace, node_config=['save ""']) as site:
+        site.command(site.a, 6379, "SET", "key", "kept")
+        site.command(site.b, 6379, "CONFIG", "SET", "replica-priority", "1")
+        with waiting_on_b(site, more) as first:
+            status, output = site.type(f"{COMMAND} -e rolling_state_file=of-a-colleague.json")
+            assert (status, "another rolling maintenance is running" in output) == (2, True), output
+            status, output = site.type(f"{FAILOVER} -e target=redis-b")
+            assert (status, "a rolling maintenance is working on its host" in output) == (2, True), output
+            status, output = site.type(FAILOVER)
+            assert (status, site.master()) == (0, site.c), output
+        assert first.result()[0] == 0, first.result()[1]
+        site.wait_until_healthy()
+        status, output = site.type(f"{FAILOVER} -e target=redis-b")
+        assert (status, site.command(site.b, 6379, "GET", "key")) == (0, "kept"), output
+
+
+def test_drill_is_refused_during_a_maintenance(workspace):
+    with Site(workspace) as site, waiting_on_b(site):
+        given = {"master_name": "mymaster", "drill": True, "expected_master": f"{site.a.address}:6379"}
+        given |= {"drill_stop_command": "true", "drill_start_command": "true"}
+        refused = site.run("redis_ha.sentinel.drill", given, check=True)
+        assert "a rolling maintenance is working on its host" in refused.message, refused.stdout
+
+
+@pytest.mark.parametrize("more", ["", "-e redis_ha_delegate_to=redis-c"])
+def test_same_command_resumes_at_once_after_a_kill(workspace, more):
+    with Site(workspace) as site, waiting_on_b(site, more):
+        os.kill(int((site.project / "pid").read_text()), signal.SIGKILL)
+        status, output = site.type(f"{COMMAND} {more}")
+        assert (status, "resumes the maintenance" in output) == (0, True), output
+
+
+def test_run_is_not_green_if_sentinel_has_made_the_node_the_master_before_its_restart(workspace):
+    with Site(workspace, node_config=['save ""']) as site:
+        with waiting_on_b(site) as first:
+            site.command(site.c, 6379, "CONFIG", "SET", "replica-priority", "0")
+            site.command(site.a, 26379, "SENTINEL", "DEBUG", "info-period", "100")
+            wait_until(lambda: "0" in priorities(site), "Sentinel to read the priority")
+            site.command(site.a, 26379, "SENTINEL", "FAILOVER", "mymaster")
+            wait_until(lambda: site.command(site.a, 6379, "ROLE")[0] == "slave", "the failover")
+            site.wait_until_healthy()
+        status, output = first.result()
+        assert (status, "went down without a switchover" in " ".join(output.split())) == (2, True), output
+
+
+def priorities(site):
+    rows = site.command(site.a, 26379, "SENTINEL", "REPLICAS", "mymaster")
+    return [row[row.index("slave-priority") + 1] for row in rows]
