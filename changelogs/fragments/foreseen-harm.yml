@@ -19,8 +19,9 @@ breaking_changes:
     If you have an enabled ACL user that is missing on the replica, or may do less there, the switchover is now refused
     even if that user is not connected. Create the user on every node, or add ``takeover_users`` to ``waivers``.
   - >-
-    If you have persistence only on the master, or clients on a ``port`` or ``tls-port`` that the replica lacks, the
-    switchover is now refused. Give the replica the same setting, or add ``takeover_settings`` to ``waivers``.
+    If you have persistence, or ``appendonly yes``, only on the master, or clients on a ``port`` or ``tls-port`` that the
+    replica lacks, the switchover is now refused. Give the replica the same setting, or add
+    ``takeover_settings`` to ``waivers``.
   - >-
     If you run the official Redis 8 image with a configuration file, pass ``--loadmodule`` in another way, or have
     ``user`` or ``loadmodule`` lines in an included file, a switchover, drill or rolling maintenance is now refused,

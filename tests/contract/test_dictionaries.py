@@ -164,4 +164,4 @@ def test_rolling_role_names_every_step_and_no_other():
 )
 def test_each_word_that_a_script_prints_has_a_field(script, kind, others):
     text = (ROLES / f"rolling/files/redis_ha_{script}.sh").read_text()
-    assert set(re.findall(r"""(?:echo "|printf ')([a-z_]+)[ "]""", text)) == {*kind.__annotations__, *others}
+    assert set(re.findall(r"""(?:echo "|print "|printf ')([a-z_]+)[ "]""", text)) == {*kind.__annotations__, *others}

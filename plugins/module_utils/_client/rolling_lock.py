@@ -101,8 +101,7 @@ def _refuse_others(pool: ConnectionPool, claim: Claim, nodes: Sequence[Address])
             if run != claim.run:
                 raise failure(
                     "another_maintenance",
-                    f"another rolling maintenance is running: its connection to {node} comes from {row.host}. Wait "
-                    "until it has ended, or stop it",
+                    f"another rolling maintenance is running: its connection to {node} comes from {row.host}",
                 )
 
 

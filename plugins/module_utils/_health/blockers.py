@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from .._checks.context import CheckContext
 from .._checks.difference import Weight, as_check
+from .._checks.min_replicas import too_few_after, would_refuse_writes
 from .._checks.takeover.comparison import compare, foresee_failback
 from .._checks.takeover.data import SKIPPED_WRITES
 from .._model.finding import CRITICAL
@@ -35,7 +36,9 @@ def list_promotion_blockers(context: CheckContext) -> list[dict[str, str]]:
             for code, text in replica.own_reasons
             if code in HARMS_AS_MASTER
         ]
-        reasons += [(check.name, check.detail, check.remedy) for check in compare(snapshot, address).obstacles()]
+        checks = list(compare(snapshot, address).obstacles())
+        checks += [would_refuse_writes(snapshot, [short])] if (short := too_few_after(snapshot, address)) else []
+        reasons += [(check.name, check.detail, check.remedy) for check in checks]
         rows += [
             {"address": str(address), "error": code, "detail": detail, "remedy": remedy}
             for code, detail, remedy in reasons

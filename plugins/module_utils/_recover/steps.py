@@ -34,7 +34,7 @@ from .._state.outage import unreachable_master
 from .advice import Advice
 from .announce import announce
 from .choice import Choice, choose, endangered, evaluate_candidate
-from .hellos import is_listed_twice, resets_sentinel
+from .hellos import resets_sentinel, second_rows
 from .holds import Holds, accepts_config_set, lock
 from .members import (
     follows,
@@ -142,7 +142,8 @@ class Recovery:
             raise
         self._promote(order)
         snapshot, master = self._snapshot, self.choice.master
-        if not is_agreed_master(snapshot, master) or is_listed_twice(snapshot, master):
+        # A Sentinel that went on monitoring 127.0.0.1 would tell the replicas to follow that address.
+        if not is_agreed_master(snapshot, master) or second_rows(snapshot, master):
             if resets_sentinel(snapshot, master):
                 self._repoint_before_reset()
             self.unfinished.update(announce(self.job, snapshot, master))

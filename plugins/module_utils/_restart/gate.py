@@ -38,10 +38,14 @@ class Reading(NamedTuple):
         return sum(map(int, re.findall(rf"^{pattern}([0-9]+)", self.info, re.M)))
 
 
-def may_return_as_master(reading: Reading, is_unsaved: bool) -> bool:
-    """Return whether a replica may forget its role. One that has never changed it starts as a replica again."""
-    is_changed = parse_info(reading.info).get("role") == "slave" and parse_role_changes(reading.info).has_changed
-    return is_changed and (is_unsaved or has_only_failed_rewrites(reading.info))
+def may_return_as_master(reading: Reading, is_unsaved: bool, is_roleless: bool) -> bool:
+    """Return whether a replica may forget its role.
+
+    One that has never changed it starts as a replica again, unless its file ``is_roleless``: it now names no master.
+    """
+    is_doubtful = is_roleless or parse_role_changes(reading.info).has_changed
+    is_replica = parse_info(reading.info).get("role") == "slave"
+    return is_replica and is_doubtful and (is_unsaved or has_only_failed_rewrites(reading.info))
 
 
 def eager_clients(before: Reading, now: Reading) -> str:
@@ -63,7 +67,9 @@ def eager_clients(before: Reading, now: Reading) -> str:
     return ""
 
 
-def endangered(pool: ConnectionPool, nodes: Iterable[Address], unsaved: Collection[Address]) -> dict[Address, str]:
+def endangered(
+    pool: ConnectionPool, nodes: Iterable[Address], unsaved: Collection[Address], roleless: Collection[Address]
+) -> dict[Address, str]:
     """Return those ``nodes`` that may restart as masters and that clients keep trying, each with these clients.
 
     ``unsaved`` has the nodes that are known not to save their roles. Other nodes cost no wait.
@@ -80,7 +86,9 @@ def endangered(pool: ConnectionPool, nodes: Iterable[Address], unsaved: Collecti
         if before:
             found = {node: text for node, it in now.items() if (text := eager_clients(before[node], it))}
         else:
-            found = {node: "" for node, it in now.items() if may_return_as_master(it, node in unsaved)}
+            found = {
+                node: "" for node, it in now.items() if may_return_as_master(it, node in unsaved, node in roleless)
+            }
         if not found:
             break
         before = now

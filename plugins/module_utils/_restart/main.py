@@ -50,9 +50,10 @@ def begin_watch(
     nodes: Mapping[str, Sequence[str]],
     gated: Sequence[str],
     unsaved: Sequence[str],
+    roleless: Sequence[str],
 ) -> dict[str, Any]:
     """Start to watch the ``nodes`` of each master, unless one is a master, or is in ``gated`` and endangered by clients."""
-    if found := endangered(pool, map(parse_address, gated), list(map(parse_address, unsaved))):
+    if found := endangered(pool, *(list(map(parse_address, it)) for it in (gated, unsaved, roleless))):
         return {"watcher_file": "", "endangered": {str(node): clients for node, clients in found.items()}}
     snapshots = take_snapshots(pool, nodes)
     for name, them in nodes.items():

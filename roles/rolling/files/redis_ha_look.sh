@@ -14,7 +14,7 @@ property() { printf '%s\n' "$unit" | sed -n "s/^$1=//p"; }
 # Names the servers in a unit that are not among the given ones, by the PID that they report, also from a container.
 ask_others() {
     for other in $(processes_in "$2"); do
-        tr '\0 ' '\n\n' 2>/dev/null <"/proc/$other/cmdline" | head -n 1 | grep -qE '(redis|valkey)[^/]*-(server|sentinel)[0-9.-]*$' || continue
+        tr '\0' ' ' 2>/dev/null <"/proc/$other/cmdline" | cut -d' ' -f1 | grep -qE '(redis|valkey)[^/]*-(server|sentinel)[0-9.-]*$' || continue
         awk -v ours=" $servers " -v name="$1" '
             /^(Pid|PPid|NSpid):/ { if (index(ours, " " $NF " ")) is_ours = 1; if ($1 != "PPid:") pid = $NF }
             END { if (pid && !is_ours) print "other", name, pid }' "/proc/$other/status" 2>/dev/null

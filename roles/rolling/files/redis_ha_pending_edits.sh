@@ -89,6 +89,7 @@ look_at_dir() {
 look() {
     look_at_dir
     if is_here && is_read_only; then echo "read_only $file"; fi
+    if is_here && [ -r "$file" ] && [ -z "$(lines "$ROLE|include" "$file")" ]; then echo "roleless $file"; fi
     is_reachable || { echo "unreachable $file" && return; }
     if is_read_only && is_lendable; then echo "lendable $file"; fi
     if [ -e "$copy" ] || [ -e "$earlier" ]; then echo "copied $file"; fi

@@ -19,7 +19,7 @@ finish() {
     case $? in
         0) return ;;
         124) ;;
-        *) printf 'unit %s\nfailed %s\n' "$unit" "$(printf %s "$said" | tr '\n' ' ')" && exit ;;
+        *) echo "unit $unit" && printf 'failed %s\n' "$(printf %s "$said" | tr '\n' ' ')" && exit ;;
     esac
     echo "unit $unit"
     echo "state $(property ActiveState)"

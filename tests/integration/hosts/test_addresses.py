@@ -165,14 +165,17 @@ def test_repair_recover_and_replica_send_the_real_address(site, run_with_loopbac
     assert not run("failover", target=node_of(site.a), timeout=20).get("failed")
     assert_all_follow(site, site.a, [site.c])
 
-    site.command(site.c, NODE, "REPLICAOF", LOOPBACK, str(NODE))
-    assert run("recover", timeout=20)["outcome"] == "switched"
-    assert_all_follow(site, site.a, [site.c])
-
     for wanted in ({"state": "absent"}, {"accept_loss": True}):
         result = run("replica", address=node_of(site.c), **wanted)
         assert not result.get("failed"), result["msg"]
     assert_all_follow(site, site.a, [site.c])
+
+    site.command(site.a, NODE, "SET", "last", "write")
+    site.command(site.c, NODE, "REPLICAOF", LOOPBACK, str(NODE))
+    assert run("recover", timeout=20)["outcome"] == "switched"
+    assert_all_follow(site, site.a, [site.c])
+    # It checks that no Sentinel is left on 127.0.0.1, to which it would send the replicas.
+    assert_stays_master(site, site.a)
 
 
 def test_failback_sends_the_real_address_and_the_master_stays(site, run_with_loopback_first):

@@ -82,3 +82,13 @@ def test_edits_are_kept_on_hosts_that_are_not_maintained(workspace):
         run = roll(site, "restart", rolling_hosts="redis-a", rolling_give_back=True)
         assert (run.succeeded, {host for host, _port in starts_since(site, before)}) == (True, {"redis-a"}), run.stdout
         assert ["maxmemory 123mb" in host.read("/etc/redis/redis.conf") for host in site.hosts] == [True] * 3
+
+
+def test_min_replicas_that_no_master_could_meet_stops_at_the_first_host(workspace):
+    with Site(workspace) as site:
+        for host in site.hosts:
+            host.run("echo 'min-replicas-to-write 3' >>/etc/redis/redis.conf")
+        before = site.processes()
+        stopped = roll(site, "restart")
+        assert "demands 3 replicas and would have 2" in stopped.stdout
+        assert (stopped.succeeded, {host for host, _port in starts_since(site, before)}) == (False, {"redis-b"})

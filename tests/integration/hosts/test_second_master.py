@@ -106,6 +106,15 @@ def test_writer_with_a_fixed_address_stops_the_run_before_the_restart_until_it_i
         assert (resumed.succeeded, DEMOTED in resumed.stdout) == (True, True), resumed.stdout
 
 
+def test_writer_with_a_fixed_address_also_stops_the_run_at_a_replica_whose_file_names_no_master(workspace):
+    with Site(workspace, ROOTS_FOLDER) as site:
+        site.b.run(f"sed -i '/^replicaof/d' {FILE}; mv {FILE} {FILE}.real; ln -s {FILE}.real {FILE}")
+        with Writer.at(f"{site.b.address}:6379"):
+            stopped = maintain_first_host(site, "restart", rolling_hosts="redis-b")
+        assert (stopped.succeeded, site.processes()["redis-b", 6379].starts) == (False, 1), stopped.stdout
+        assert "add refused_clients to waivers" in stopped.message
+
+
 def test_own_tasks_find_a_read_only_file_untouched(workspace):
     with Site(workspace, ROOTS_FOLDER) as site:
         site.a.run(f"chown root {FILE}; chmod 644 {FILE}; cp {FILE} /root/")

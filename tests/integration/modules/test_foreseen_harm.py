@@ -159,6 +159,19 @@ def test_replica_that_saves_nothing_needs_a_waiver_which_a_failback_to_it_carrie
         assert "waivers" not in fail_back(deployment, switched(deployment))
 
 
+def test_replica_with_only_snapshots_needs_a_waiver_if_the_master_has_an_append_only_file() -> None:
+    def config(place):
+        return ["save 3600 1", *["appendonly yes"] * (place.index == 0)]
+
+    with Deployment(node_config=config, **SMALL) as deployment:
+        _master, replica = deployment.nodes()
+        remedy = refused_alike(deployment, "takeover_settings")["remedy"]
+        assert ask(deployment, waivers=["takeover_settings"], check_mode=True)["outcome"] == "planned"
+        assert f"On {replica.address}: CONFIG SET appendonly yes" in remedy
+        replica.command("CONFIG", "SET", "appendonly", "yes")
+        switched(deployment)
+
+
 @pytest.mark.ci
 def test_user_without_a_connection_must_exist_on_the_new_master() -> None:
     rules = ("on", ">secret", "~*", "+@all")

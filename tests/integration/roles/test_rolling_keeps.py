@@ -177,7 +177,7 @@ def test_the_tasks_find_a_role_of_the_user_by_roles_path(workspace: Workspace, t
         assert (run.succeeded, len(run.results("Work of the role"))) == (True, 1), run.stdout
 
 
-def test_node_restarted_as_master_after_tasks_removed_replicaof_is_reported(
+def test_node_restarted_as_master_after_tasks_removed_replicaof_is_demoted_in_time(
     workspace: Workspace, tmp_path: Path
 ) -> None:
     with site_of(workspace, tmp_path) as site:
@@ -189,8 +189,11 @@ def test_node_restarted_as_master_after_tasks_removed_replicaof_is_reported(
             sentinel.command("SENTINEL", "DEBUG", "publish-period", 5000)
         run = site.roll(rolling_hosts="redis-1", rolling_maintenance_tasks=tasks)
         assert run.succeeded, run.stdout
-        assert f"{node.address} (redis-1) came back as a second master" in run.stdout
-        assert "No acknowledged write was lost." not in run.stdout
+        assert (
+            f"{node.address} (redis-1) came back as a second master, and was demoted before it took a write"
+            in run.stdout
+        )
+        assert node.command("ROLE")[0] == "slave"
 
 
 @pytest.mark.parametrize("place", ["inventory", "playbook"])
@@ -222,9 +225,7 @@ def test_playbook_explains_why_group_vars_password_was_not_loaded(
         assert status == 0, output
 
 
-def test_run_warns_that_config_edits_are_lost_on_inaccessible_or_unselected_hosts(
-    workspace: Workspace, tmp_path: Path
-) -> None:
+def test_run_warns_that_config_edits_are_lost_only_on_inaccessible_hosts(workspace: Workspace, tmp_path: Path) -> None:
     with site_of(workspace, tmp_path) as site:
         site.template()
         hosts = "[odd]\nredis-1 ansible_become=true ansible_become_user=nobody ansible_become_exe=/bin/false\n"
@@ -242,8 +243,7 @@ def test_run_warns_that_config_edits_are_lost_on_inaccessible_or_unselected_host
         run = site.roll(hosts=hosts, **nothing)
         assert run.succeeded, run.stdout
         assert "redis-1: cannot keep pending edits of its configuration, so a switchover may erase them: " in run.stdout
-        assert "redis-3: is not in rolling_hosts, so a switchover may erase any pending edits of " in run.stdout
-        assert ["200000000" in node.config_path.read_text() for node in site.nodes] == [False, True, False]
+        assert ["200000000" in node.config_path.read_text() for node in site.nodes] == [False, True, True]
 
 
 @pytest.mark.ci

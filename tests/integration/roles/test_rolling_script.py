@@ -36,7 +36,9 @@ def call(action: str, node: Process, master: str = "", pid: int = 0, status: int
     arguments = ["/bin/sh", SCRIPT, action, node.config_path, str(pid or node.pid), master]
     done = subprocess.run(arguments, capture_output=True, text=True, check=False)
     assert (done.returncode, done.stderr) == (status, "")
-    return done.stdout.replace(str(node.config_path), "FILE").strip()
+    # The tests on real hosts have the lines about a node's dir and its role.
+    lines = (line for line in done.stdout.splitlines() if not line.startswith(("can_save ", "roleless ")))
+    return "\n".join(lines).replace(str(node.config_path), "FILE")
 
 
 def words(node: Process) -> list[str]:

@@ -56,7 +56,7 @@ class Watch:
         self._gated = [it.address for it in nodes if is_gated]
 
     def __enter__(self) -> Self:
-        asked = {"nodes": self._nodes, "gated": self._gated, "unsaved": self._gated}
+        asked = {"nodes": self._nodes, "gated": self._gated, "unsaved": self._gated, "roleless": []}
         self.started = run_in_subprocess("wait_for_servers", _watch=asked, **self._options)
         self.file = self.started["watcher_file"]
         return self

@@ -105,7 +105,8 @@ def _evidence(pair: Pair, name: str) -> str:
     master, clients = pair.master, pair.of_master.clients
     if name in ("appendonly", "save"):
         saves_nothing = (pair.values("appendonly")[1], pair.values("save")[1]) == ("no", "")
-        return "the replica saves nothing to disk" if saves_nothing else ""
+        only_snapshots = "the replica has no append-only file" if name == "appendonly" else ""
+        return "the replica saves nothing to disk" if saves_nothing else only_snapshots
     if name in ("port", "tls-port"):
         # A client on the master's own host, such as an exporter, does not follow the master to another one.
         rows = (row for row in (clients.rows if clients else ()) if row.local_port == pair.values(name)[0])

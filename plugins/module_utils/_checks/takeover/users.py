@@ -56,7 +56,7 @@ def _compare_roles(pair: Pair) -> Iterator[Difference]:
         if master != replica:
             remedy = (
                 f"On {pair.replica.address}: give the role {shown(name)} the rules that ACL LIST shows on the master,"
-                f" with ACL SETROLE; then ACL SAVE or {how_to_save(pair.replica)}."
+                f" with ACL SETROLE. {_how_to_save_users(pair)}"
             )
             consequence = "the users of that role might have other permissions"
             yield Difference(
@@ -95,9 +95,12 @@ def _difference(pair: Pair, name: str, finding: Finding) -> Difference:
         else f"Create the user on the master, too. Or on {pair.replica.address}: ACL DELUSER {user}"
     )
     setting = f"{what} of user {user}" if what else f"user {user}"
-    return Difference(
-        USERS, weight, setting, master, replica, consequence, f"{remedy}; then ACL SAVE or {how_to_save(pair.replica)}."
-    )
+    return Difference(USERS, weight, setting, master, replica, consequence, f"{remedy}. {_how_to_save_users(pair)}")
+
+
+def _how_to_save_users(pair: Pair) -> str:
+    # With an aclfile, CONFIG REWRITE succeeds, but saves no user.
+    return f"Then send ACL SAVE. Only if that says the node has no ACL file, {how_to_save(pair.replica)}."
 
 
 def _findings(pair: Pair, name: str, master: User | None, replica: User | None) -> Iterator[Finding]:

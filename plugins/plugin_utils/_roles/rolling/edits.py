@@ -25,11 +25,15 @@ from .groups import MasterGroup, Node
 
 @dataclass(frozen=True)
 class Edits:
-    """The hosts whose edits of redis.conf can be kept. By host, the ``read_only`` files, and those ``lent`` a role."""
+    """The hosts whose edits of redis.conf can be kept.
+
+    By host, it also has the ``read_only`` files, those ``lent`` a role, and the ``roleless`` ones, which name no master.
+    """
 
     hosts: tuple[str, ...]
     lent: Mapping[str, tuple[str, ...]]
     read_only: Mapping[str, tuple[str, ...]]
+    roleless: Mapping[str, tuple[str, ...]]
 
 
 @dataclass(frozen=True)
@@ -53,6 +57,7 @@ class Files:
     copied: tuple[str, ...]
     read_only: tuple[str, ...]
     lendable: tuple[str, ...]
+    roleless: tuple[str, ...]
     unreachable: tuple[str, ...]
     can_save: tuple[str, ...]
     cannot_save: tuple[str, ...]
@@ -140,6 +145,7 @@ def survey(
         "are_copied": any(answer.files.copied for answer in answers),
         "lent": {answer.item.host: list(answer.files.lendable) for answer in answers if answer.files.lendable},
         "read_only": {answer.item.host: list(answer.files.read_only) for answer in answers if answer.files.read_only},
+        "roleless": {answer.item.host: list(answer.files.roleless) for answer in answers if answer.files.roleless},
     }, [f"{answer.where}: {line}" for answer in answers for line in _findings(answer, maintained)]
 
 

@@ -39,6 +39,7 @@ def request(
         "unsaved": [
             it.address for it in gated if not (it.config_file and rewrite_config) or is_in(edits.read_only, it)
         ],
+        "roleless": [it.address for it in gated if is_in(edits.roleless, it)],
     }
 
 

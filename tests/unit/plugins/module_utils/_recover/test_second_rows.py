@@ -117,6 +117,7 @@ def test_replica_that_follows_its_own_loopback_is_told_the_real_address(is_monit
     model.node(1).master, model.node(1).linked = LOOPBACK, False
     assert model.recover()["outcome"] == "switched"
     assert (model.node(1).master, model.node(1).linked) == (A, True)
+    assert model.sentinels[SENTINELS[0]].master == A, "it would send the replica to its loopback again"
 
 
 @pytest.mark.parametrize("seeds", [range(30), pytest.param(range(30, 500), marks=pytest.mark.nightly)], ids=str)

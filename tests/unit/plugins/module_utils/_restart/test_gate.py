@@ -49,7 +49,13 @@ def test_gate(info, command, is_unsaved, until, said, waited_s, monkeypatch):
     counts = (min(count, until) for count in itertools.count())
     clients = f"id=5 addr=192.0.2.99:40000 name= idle=0 flags=N db=0 cmd={command} user=default\n"
     pool = ScriptedFleet([], {R: lambda words: info.format(next(counts)) if words[0] == "INFO" else clients})
-    found = gate.endangered(pool, [R], [R] * is_unsaved)
+    found = gate.endangered(pool, [R], [R] * is_unsaved, [])
     pool.close()
     assert [said in text for text in found.values()] == [True] * bool(said)
     assert waited_s <= Hurried.slept_s < waited_s + gate.STEP_S
+
+
+@pytest.mark.parametrize(("is_unsaved", "is_roleless"), list(itertools.product([False, True], repeat=2)))
+def test_node_that_was_always_a_replica_may_return_as_master_if_its_file_stays_without_a_role(is_unsaved, is_roleless):
+    found = gate.may_return_as_master(gate.Reading("role:slave\n", ()), is_unsaved, is_roleless)
+    assert found == (is_unsaved and is_roleless)

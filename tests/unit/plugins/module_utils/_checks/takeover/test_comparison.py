@@ -120,7 +120,8 @@ CASES = [
         {"users": ["user app on #a"], "clients": APP},
         {},
         "user app (master: on, replica: missing): that user could not log in, and has connections to the master now",
-        f"On {R}: ACL SETUSER app reset, followed by the rules that ACL LIST shows for that user on the master; then ACL SAVE or CONFIG REWRITE.",
+        f"On {R}: ACL SETUSER app reset, followed by the rules that ACL LIST shows for that user on the master."
+        " Then send ACL SAVE. Only if that says the node has no ACL file, CONFIG REWRITE.",
     ),
     *cases(
         "takeover_replication",
@@ -408,7 +409,7 @@ def test_minor_setting_difference_only_breaks_ties_between_replicas() -> None:
 
 
 def test_replica_with_differences_ranks_above_unreachable_replica() -> None:
-    seen = deployment(WITH_USER, {**WITH_USER, "settings": {"appendonly": "no", "save": "60 1"}})
+    seen = deployment(WITH_USER, {**WITH_USER, "settings": {"appendfsync": "no"}})
     assert equally_suited(replace(seen, nodes=(*seen.nodes[:2], unreachable(S))), Request(NAME))[0] == R
 
 
@@ -541,12 +542,12 @@ def saving(appendonly: str, save: str) -> Node:
     [
         (saving("yes", ""), saving("no", ""), CRITICAL),
         (saving("no", "60 1"), saving("no", ""), CRITICAL),
-        (saving("yes", "60 1"), saving("no", "60 1"), HARMFUL),
+        (saving("yes", "60 1"), saving("no", "60 1"), CRITICAL),
         (saving("yes", "60 1"), saving("yes", ""), SLIGHT),
         (saving("no", ""), saving("yes", ""), SLIGHT),
     ],
 )
-def test_less_persistence_is_critical_only_if_the_replica_saves_nothing(
+def test_less_persistence_is_critical_unless_the_replica_has_an_append_only_file(
     master: Node, replica: Node, weight: Weight
 ) -> None:
     assert weights(master, replica) == [weight]
