@@ -10,7 +10,7 @@ import sys
 from collections.abc import Sequence
 
 from lab.errors import LabError
-from lab.hosts.image import USER
+from lab.hosts.image import IMAGES, USER
 from lab.hosts.network import Network
 from lab.signals import install_signal_handlers, wait_for_stop_signal
 
@@ -21,7 +21,8 @@ def describe(network: Network) -> str:
     """Say how to reach the hosts."""
     return "\n".join(
         [
-            "Debian 12 hosts with redis-server and redis-sentinel, as the packages leave them. apt offers an upgrade.",
+            "Hosts with the servers as their packages leave them, and an upgrade. Those for containers have instead",
+            "/srv/server.tar, which `docker import` or `podman import` turns into an image with redis-server and sh.",
             *(f"  {host.name}  {host.address}  root shell: {host.shell_command}" for host in network.hosts),
             f"This machine is {network.own_address}. The user is {USER}, with sudo, and the key is {network.key}:",
             f"  ssh -F {network.ssh_config} -i {network.key} {USER}@{network.hosts[0].address}",
@@ -37,11 +38,12 @@ def main(words: Sequence[str]) -> int:
     up.add_argument(
         "count", metavar="N", nargs="?", type=int, default=3, choices=range(1, _MOST_HOSTS + 1), help="3 by default"
     )
-    count = parser.parse_args(words).count
+    up.add_argument("--kind", choices=IMAGES, default="debian", help="debian by default")
+    asked = parser.parse_args(words)
     try:
-        with Network() as network:
+        with Network(IMAGES[asked.kind]) as network:
             install_signal_handlers()
-            network.boot(*(f"redis-{number}" for number in range(1, count + 1)))
+            network.boot(*(f"redis-{number}" for number in range(1, asked.count + 1)))
             print(describe(network), flush=True)
             wait_for_stop_signal()
     except LabError as error:

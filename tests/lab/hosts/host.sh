@@ -60,6 +60,8 @@ plug_in() {
   ip address add "$address/24" dev eth0
   ip link set eth0 up
   ip link set lo up
+  # For Docker's bridge. The setting belongs to this network namespace, and the host sees it read-only.
+  echo 1 >/proc/sys/net/ipv4/ip_forward
 }
 
 # This is PID 1 already.

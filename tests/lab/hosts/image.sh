@@ -2,7 +2,8 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# image.sh ROOT MIRROR SUITE FLAVOR ARCHIVE...: makes a root file system for hosts. The archives become their upgrade.
+# image.sh ROOT MIRROR SUITE FLAVOR PACKAGES ADDITION ARCHIVE...: makes a root file system for hosts.
+# PACKAGES are installed too, and ADDITION goes to additions.sh; both may be empty. The archives become the upgrade.
 set -euo pipefail
 umask 022
 
@@ -10,11 +11,13 @@ root=$1
 mirror=$2
 suite=$3
 flavor=$4
-shift 4
+further_packages=$5
+addition=$6
+shift 6
 
 packages=(
   systemd systemd-sysv libpam-systemd dbus openssh-server sudo python3 python3-apt procps iproute2 cron supervisor
-  openssl python3-redis "$flavor-server" "$flavor-sentinel"
+  openssl python3-redis "$flavor-server" "$flavor-sentinel" "$further_packages"
 )
 # These would act on the real machine's kernel, consoles or disks, or would take apt's lock in the middle of a test.
 masked=(
@@ -92,3 +95,8 @@ install_debian
 set_up_systemd
 add_user
 offer_upgrade "$@"
+if [ -n "$addition" ]; then
+  mount -t proc proc "$root/proc"
+  chroot "$root" env --unset=TMPDIR HOME=/tmp bash -c "$(cat "${0%/*}/additions.sh")" additions.sh "$addition"
+  umount "$root/proc"
+fi
