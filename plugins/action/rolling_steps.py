@@ -21,6 +21,7 @@ from ..plugin_utils._common.files import replace_file
 from ..plugin_utils._common.results import Result
 from ..plugin_utils._records.parser import parse, require_keys
 from ..plugin_utils._roles.rolling.batch import Batch
+from ..plugin_utils._roles.rolling.restart import Restart
 from ..plugin_utils._roles.rolling.steps import Progress, Steps, StopError
 
 TASK_FAILURES = "__rolling_task_failures"
@@ -49,8 +50,8 @@ class ActionModule(OwnHostAction):
     def work(self) -> dict[str, Any]:
         """Run the requested steps, or return the result that another host of the batch has got."""
         wanted, self._module_warnings_and_diff = list(self._task.args["steps"]), {}
-        if wanted in (["look"], ["restart"]):
-            return self.look() if wanted == ["look"] else self.restart()
+        if on_own_host := {"look": self.look, "upgrade": self.upgrade, "restart": self.restart}.get(wanted[0]):
+            return on_own_host()
         # The output is about the whole batch, so it needs no host's name above it.
         self._task = self._task.copy()
         self._task.run_once = True
@@ -74,7 +75,7 @@ class ActionModule(OwnHostAction):
     def _run_steps(self, wanted: Sequence[str], progress: Progress) -> dict[str, Any]:
         """Run the steps, which change ``progress``. Return the result of the task."""
         hosts = {host: self.variables["hostvars"].raw_get(host) for host in progress.batch.hosts}
-        chosen_in = {host: it.get("__rolling_restart", {}).get("must_restart_in") for host, it in hosts.items()}
+        restarts = {host: parse(Restart, it.get("__rolling_restart")) for host, it in hosts.items()}
         steps = self._steps = Steps(
             progress,
             self.options,
@@ -83,7 +84,7 @@ class ActionModule(OwnHostAction):
             self.store_state,
             self.terminal.show_lines,
             now=lambda: in_utc(time.time()),
-            must_restart=[host for host, began_s in chosen_in.items() if began_s == self.start["began_s"]],
+            restarts={host: it for host, it in restarts.items() if it.run_began_s == str(self.start["began_s"])},
         )
         lost = [host for host in hosts if host not in self.variables["ansible_play_batch"]]
         steps.note_hosts(lost, {host: self.mask(it.get(TASK_FAILURES) or {}) for host, it in hosts.items()})

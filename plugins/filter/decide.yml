@@ -50,7 +50,6 @@ DOCUMENTATION:
         - rolling_end
         - rolling_give_back
         - rolling_hook
-        - rolling_packages
         - rolling_plan
         - status
 

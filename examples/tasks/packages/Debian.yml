@@ -23,6 +23,11 @@
   failed_when: false # A package may be held. The next task reports any other error.
   when: install_upgrades
 
+- name: Let systemd read the packages' new units
+  ansible.builtin.systemd_service:
+    daemon_reload: true
+  when: install_upgrades and ansible_facts.service_mgr | default('') == 'systemd'
+
 - name: Find or install the upgrades
   ansible.builtin.apt:
     upgrade: safe

@@ -5,6 +5,12 @@
 # Installs all upgrades if `install_upgrades` is true, and otherwise only looks for them.
 # Sets `has_upgrades` and `needs_reboot`. The hosts need the package dnf-plugins-core.
 ---
+# Only at the start of the run, so that all hosts get the same versions. update_cache keeps lists that have not expired.
+- name: Refresh the package lists
+  ansible.builtin.command: dnf makecache --refresh # noqa: command-instead-of-module
+  changed_when: false
+  when: not install_upgrades
+
 - name: Upgrade the servers' package without a restart, which upgrade.yml does
   ansible.builtin.dnf:
     name: "{{ redis_flavor }}"
@@ -14,12 +20,16 @@
     SYSTEMD_OFFLINE: "1"
   when: install_upgrades
 
+- name: Let systemd read the packages' new units
+  ansible.builtin.systemd_service:
+    daemon_reload: true
+  when: install_upgrades and ansible_facts.service_mgr | default('') == 'systemd'
+
 - name: Find or install the upgrades
   ansible.builtin.dnf:
     name: "*"
     state: latest
     update_only: true
-    update_cache: "{{ not install_upgrades }}"
   check_mode: "{{ ansible_check_mode or not install_upgrades }}"
   register: upgrades
 

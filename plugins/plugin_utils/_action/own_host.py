@@ -9,8 +9,12 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import functools
+import os
 import time
+import zlib
 from collections.abc import Mapping, Sequence
+from dataclasses import asdict
+from pathlib import Path
 from typing import Any
 
 from ansible import context
@@ -25,8 +29,10 @@ from .._guard.resolver import OptionError
 from .._guard.variables import Variables
 from .._records.parser import parse, parse_lines
 from .._roles import task_files
-from .._roles.rolling.look import DEFAULT_SERVICES, Facts, Fault, Look, questions, services_now
-from .._roles.rolling.restart import restart_unit
+from .._roles.rolling import packages
+from .._roles.rolling.look import DEFAULT_SERVICES, Facts, Fault, Look, questions, restarted_since, services_now
+from .._roles.rolling.readiness import no_package_message
+from .._roles.rolling.restart import Restart, restart_unit
 from .._roles.window import failure_of
 from .window import WindowAction
 
@@ -49,51 +55,98 @@ class OwnHostAction(WindowAction):
     def look(self) -> dict[str, Any]:
         """Return the fields of a ``Look``: what the host's variables say, and what the host has."""
         settings = self._settings()
-        answer = self._ask_host(settings)
+        answer = self._ask_host(settings, parse(Look, {}))
         # The role needs these two to reach the host's redis.conf from the play of another host.
         login = {"address": self._play_context.remote_addr}
         login |= {} if answer.get("fault") else {"has_tty": parse_lines(Facts, answer["stdout"]).tty}
         return {**settings, **answer, **login, "is_local": self._connection.transport == "local"}
 
+    def upgrade(self) -> dict[str, Any]:
+        """Install the new versions. Return the fields of the ``Look`` before that."""
+        seen = self._look_again()
+        look = parse(Look, seen)
+        if unowned := not look.msg and packages.servers_without_package(look):
+            return {"failed": True, "msg": no_package_message(unowned)}
+        if failure := _failure(look) or self._refresh_lists():
+            return failure
+        own, others = packages.installs(look)
+        # The servers' packages would restart their services, and wait for ever for a node that cannot stop.
+        # SYSTEMD_OFFLINE makes systemctl ignore them. Unlike a policy-rc.d, it leaves nothing behind if the run is killed.
+        # They come first, so that a restart by another package, or by needrestart, is the only one that is needed.
+        for names, environment in ((own, {"SYSTEMD_OFFLINE": "1"}), (others, {})):
+            arguments = {"name": names, "state": "latest"}
+            result = self.run_action("ansible.legacy.package", arguments, environment) if names else {}
+            if result.get("failed"):
+                return result
+            if result.get("changed") and look.facts.systemd:
+                self._run_script("redis_ha_restart.sh", ["reload"])
+            seen["changed"] = seen.get("changed") or result.get("changed", False)
+        return seen
+
     def restart(self) -> dict[str, Any]:
-        """Restart the host's services. The host is asked for them again, because the user's tasks may have changed it."""
-        settings = {"maintenance": self.options["maintenance_tasks"], **self._lists(self.options["maintenance_tasks"])}
-        if not parse(Look, settings).needs_host:
-            return {}
-        look = parse(Look, {**settings, **self._ask_host(settings)})
-        if look.msg:
-            return {"unreachable" if look.fault == Fault.LOGIN else "failed": True, "msg": look.msg}
-        services = services_now(parse(Look, self.variables.get("__rolling_host")), look)
-        if look.maintenance == "upgrade" and look.facts.systemd:
-            self._run_script("redis_ha_restart.sh", ["reload"])
+        """Restart the host's services, apart from those that have restarted on the new programs during the upgrade."""
+        look, host = parse(Look, self._look_again()), self.variables["inventory_hostname"]
+        if failure := _failure(look):
+            return failure
+        before = parse(Look, self.variables.get("__rolling_upgrade") if look.maintenance == "upgrade" else {})
+        old_versions = {**before.facts.installed, **self.value_of("__rolling_old_versions")}
+        self.terminal.show_lines(packages.installed_line(host, old_versions, look))
+        new = restarted_since(before, look)
+        services = [it for it in services_now(self._planned, look) if it not in new or it in look.facts.outdated]
         units = sorted(set(look.facts.within.values()))
         for name in services:
-            self.terminal.show(f"{self.variables['inventory_hostname']}: restarts {name}")
+            self.terminal.show(f"{host}: restarts {name}")
             # A restart spreads to the units that are part of the service, but systemctl does not wait for those.
             awaited = units if name == services[-1] else []
-            if (
-                failure := self._restart_unit(name, look, awaited)
+            why = (
+                self._restart_unit(name, look, awaited, name in new)
                 if look.facts.systemd
                 else self._restart_service(name)
-            ):
-                return {"failed": True, "msg": failure}
-        return {"changed": bool(services), "must_restart_in": look.has_default_services and self.start["began_s"]}
+            )
+            if why:
+                return {"failed": True, "msg": why}
+        told = Restart(str(self.start["began_s"]), look.has_default_services, old_versions, look.facts.installed)
+        return {"changed": bool(services), **asdict(told)}
 
-    def _restart_unit(self, name: str, look: Look, awaited: Sequence[str]) -> str:
+    @property
+    def _planned(self) -> Look:
+        return parse(Look, self.variables.get("__rolling_host"))
+
+    def _look_again(self) -> dict[str, Any]:
+        """Return the fields of a ``Look``. The user's tasks may have changed the host since the plan."""
+        settings = {"maintenance": self.options["maintenance_tasks"], **self._lists(self.options["maintenance_tasks"])}
+        return {**settings, **(self._ask_host(settings, self._planned) if parse(Look, settings).needs_host else {})}
+
+    def _refresh_lists(self) -> dict[str, Any]:
+        """Make the package manager read its repositories anew. Return the result only if that has failed."""
+        manager = self.variables["ansible_facts"].get("pkg_mgr")
+        result = {}
+        if manager == "apt":
+            result = self._execute_module("ansible.legacy.apt", {"update_cache": True}, task_vars=self.variables)
+        elif manager in ("dnf", "dnf5"):
+            # The module's update_cache keeps lists that have not expired, by default for two days.
+            options = {"argv": [manager, "--quiet", "makecache", "--refresh"]}
+            result = self._execute_module("ansible.legacy.command", options, task_vars=self.variables)
+        return dict(result) if result.get("failed") else {}
+
+    def _restart_unit(self, name: str, look: Look, awaited: Sequence[str], is_new: bool) -> str:
         def call(action: str) -> str:
             answer = self._run_script("redis_ha_restart.sh", [action, name, look.facts.main.get(name, ""), *awaited])
             return str(answer.get("stdout", f"failed {' '.join(str(answer.get('msg')).split())}"))
 
-        return restart_unit(name, self.options["timeout"], call, self.terminal.show, time.monotonic)
+        return restart_unit(name, self.options["timeout"], call, self.terminal.show, time.monotonic, is_new)
 
     def _restart_service(self, name: str) -> str:
         result = self.run_action("ansible.legacy.service", {"name": name, "state": "restarted"})
         return failure_of(result) if result.get("failed") else ""
 
-    def run_action(self, name: str, arguments: Mapping[str, Any], **attributes: Any) -> dict[str, Any]:
+    def run_action(
+        self, name: str, arguments: Result, environment: Result | None = None, **attributes: Any
+    ) -> dict[str, Any]:
         """Run another action plugin in place of this task, and return its result even if it fails."""
         task = self._task.copy()
         task.action, task.args = name, dict(arguments)
+        task.environment = [*(task.environment or ()), dict(environment)] if environment else task.environment
         action = self._shared_loader_obj.action_loader.get(
             name,
             task=task,
@@ -111,15 +164,21 @@ class OwnHostAction(WindowAction):
         finally:
             action.cleanup()
 
-    def _ask_host(self, settings: Mapping[str, Any]) -> dict[str, Any]:
+    def _ask_host(self, settings: Mapping[str, Any], planned: Look) -> dict[str, Any]:
         servers = dict(self.value_of("__rolling_servers"))
-        return {**servers, **self._run_script("redis_ha_look.sh", questions(parse(Look, {**settings, **servers})))}
+        asked = questions(parse(Look, {**settings, **servers}), planned)
+        return {**servers, **self._run_script("redis_ha_look.sh", asked)}
 
     def _lists(self, maintenance: str) -> dict[str, Any]:
         """Return the services and packages of a maintenance. Raise :class:`OptionError` if a template fails."""
         given = {name: self._own.value(f"rolling_{name}") for name in _LISTS_BY_MAINTENANCE.get(maintenance, ())}
-        unset = {"services": DEFAULT_SERVICES, "has_default_services": True} if given.get("services") is None else {}
-        return {name: listed(value) for name, value in given.items()} | unset
+        found: dict[str, Any] = {name: listed(value) for name, value in given.items()}
+        if given.get("services") is None:
+            found |= {"services": DEFAULT_SERVICES, "has_default_services": True}
+        if "packages" in given:
+            found["has_default_packages"] = given["packages"] is None
+            found["checksum"] = str(zlib.crc32(repr(sorted(map(str, found["packages"]))).encode()))
+        return found
 
     def _settings(self) -> dict[str, Any]:
         try:
@@ -127,7 +186,7 @@ class OwnHostAction(WindowAction):
         except GuardError as error:
             return {"refusals": [str(error).removeprefix(f"{NO_CONTACT}: ")]}
         maintenance, has_before_tasks = options["maintenance_tasks"], bool(options["before_tasks"])
-        found: dict[str, Any] = _task_file_faults(options, self.variables["ansible_search_path"])
+        found: dict[str, Any] = _read_task_files(options, self.variables["ansible_search_path"])
         try:
             found |= self._lists(maintenance)
         except OptionError as error:
@@ -157,8 +216,13 @@ class OwnHostAction(WindowAction):
         return {"fault": (Fault.BECOME if plain["rc"] else Fault.PYTHON).value, "msg": said}
 
 
-def _task_file_faults(options: Mapping[str, str], search_path: list[str]) -> dict[str, list[str]]:
-    """Sort the faults of a host's task files into ``refusals`` and ``doubts``."""
+def _failure(look: Look) -> dict[str, Any]:
+    """Return the result of a task that has failed because its host could not be asked; otherwise nothing."""
+    return {"unreachable" if look.fault == Fault.LOGIN else "failed": True, "msg": look.msg} if look.msg else {}
+
+
+def _read_task_files(options: Mapping[str, str], search_path: list[str]) -> dict[str, Any]:
+    """Sort the faults of a host's task files into ``refusals`` and ``doubts``, and add the maintenance's ``checksum``."""
     read = task_files.examine(options, "rolling", search_path, context.CLIARGS.get("args") or ())
     refusals: list[str] = []
     warnings, has_earlier_tasks = list(read["warnings"]), False
@@ -168,4 +232,6 @@ def _task_file_faults(options: Mapping[str, str], search_path: list[str]) -> dic
             is_sure = hook != "failure_tasks" and not (read["missing"][hook] and has_earlier_tasks)
             (refusals if is_sure else warnings).append(fault)
         has_earlier_tasks |= options[hook] not in ("", *task_files.READY_MADE)
-    return {"refusals": refusals, "doubts": warnings}
+    file = Path(read["files"]["maintenance_tasks"])
+    is_own = file.is_absolute() and os.access(file, os.R_OK) and file.is_file()
+    return {"refusals": refusals, "doubts": warnings, "checksum": str(zlib.crc32(file.read_bytes())) if is_own else ""}

@@ -257,8 +257,8 @@ def role_defaults(role: str) -> dict[str, Any]:
     for option, rules in own_specs(role).items():
         if option in COMMON_ROLE_OPTIONS and option != "waivers" and role != "report":
             found[f"{role}_{option}"] = _shared_default_template(option, rules)
-        # Unlike an empty list, an unset rolling_services lets the role ask each host.
-        elif not rules.get("required") and option != "services":
+        # Unlike an empty list, an unset rolling_services or rolling_packages lets the role ask each host.
+        elif not rules.get("required") and option not in ("services", "packages"):
             found[f"{role}_{option}"] = rules["default"]
     return found
 

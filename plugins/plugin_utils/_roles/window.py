@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ...module_utils._input.secrets import Mask
@@ -20,7 +20,7 @@ from .._common.text import clean
 from .._records.move import Move, by_cause, cost, failure_texts, loss_warning, read_move, read_moves, shared_notes
 from .._records.parser import parse
 from .._terminal.moves import master_lines
-from .rolling import servers
+from .rolling import packages, servers
 from .rolling.servers import Outcome
 from .rolling.watch import lost_masters
 
@@ -70,6 +70,9 @@ class Window:
     visits: tuple[Result, ...] = ()
     servers: tuple[Outcome, ...] = ()
     has_unsure_roles: bool = False
+    maintenance: str = ""
+    packages: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    installed: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -140,6 +143,8 @@ def read_window(description: Result, master_name: str = "", check_mode: bool = F
         visits=tuple(state.get("visits") or ()),
         servers=tuple(parse(Outcome, row) for row in state.get("servers") or ()),
         has_unsure_roles=bool(state.get("has_unsure_roles")),
+        maintenance=state.get("maintenance") or "",
+        **{key: state.get(key) or {} for key in ("packages", "installed")},
     )
 
 
@@ -215,7 +220,9 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
         window.summary or _hosts(window),
         _count(moves, window) if moves or not window.failure or window.is_open_ended else _reason(window),
         *cost(moves, is_open_ended, window.has_unsure_roles),
+        *packages.sentences(window.packages, window.installed, window.done),
         *servers.sentences(window.servers, window.done),
+        servers.unlike_builds(window.servers, window.done) if window.maintenance == "upgrade" else "",
         window.postscript,
         *(f"Note: {note.removesuffix('.')}." for note in window.notes),
     )

@@ -12,7 +12,6 @@ rolling_after_tasks: ""
 rolling_failure_tasks: ""
 rolling_give_back: false
 rolling_state_file: "~/.redis_ha_rolling.json"
-rolling_packages: ["redis-server", "redis-sentinel"]
 rolling_reboot_timeout: 600
 rolling_max_parallel: 4
 rolling_timeout: 3600.0

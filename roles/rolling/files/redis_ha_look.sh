@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 # Tells what a host has of the things that its maintenance needs, in lines of the form "WORD VALUE". It changes nothing.
-#     sh -s -- [servers "PID..."] [service NAME | package NAME]... <redis_ha_look.sh
+#     sh -s -- [servers "PID..."] [service NAME | program PID | owner PACKAGE | package NAME]... <redis_ha_look.sh
 export LC_ALL=C
 
 # If a server runs in a container, the PID that it reports may be another process on the host.
@@ -41,6 +41,7 @@ ask_service() {
     is_server "$main" || return
     echo "server $1"
     echo "main $1 $main"
+    if grep -qs ' r-xp .* /.* (deleted)$' "/proc/$main/maps"; then echo "outdated $1"; fi
     # With a policy, the host's owner decides what an upgrade restarts.
     [ -e /usr/sbin/policy-rc.d ] || case $(readlink "/proc/$main/exe") in *' (deleted)') echo "replaced $1" ;; esac
 }
@@ -72,24 +73,73 @@ ask_servers() {
     done
 }
 
+has_dpkg() { [ -s /var/lib/dpkg/status ]; }
+
+ask_program() {
+    is_server "$1" && program=$(readlink "/proc/$1/exe") || return 0
+    program=${program% (deleted)}
+    if has_dpkg; then
+        # dpkg may know a file of /usr/bin as one of /bin.
+        owner=$(dpkg-query -S "$program" "${program#/usr}" 2>/dev/null | sed -n '/^[^ ]*: /s/:.*//p' | head -n 1)
+    else
+        owner=$(rpm -qf --qf '%{NAME}\n' -- "$program" 2>/dev/null | grep -v ' ' | head -n 1)
+    fi
+    [ -z "$owner" ] || { echo "owner $1 $owner" && ask_owner "$owner"; }
+}
+
+# The servers' own packages are all installed ones that were built from the same source as the owner of a program.
+ask_owner() {
+    case " $packages " in *" $1 "*) return ;; esac
+    for sibling in $(installed_with_source | awk -v owner="$1" '
+        { source[$1] = $2 } END { for (name in source) if (owner in source && source[name] == source[owner]) print name }' | sort); do
+        echo "own_package $sibling"
+        ask_package "$sibling"
+    done
+}
+
+installed_with_source() {
+    if has_dpkg; then
+        dpkg-query -W -f '${Package} ${source:Package} ${Status}\n' | grep -vE ' (not-installed|config-files)$'
+    else
+        rpm -qa --qf '%{NAME} %{SOURCERPM}\n'
+    fi
+}
+
 ask_package() {
-    if [ -s /var/lib/dpkg/status ]; then
+    case " $packages " in *" $1 "*) return ;; esac
+    packages="$packages $1"
+    if has_dpkg; then
         case $(dpkg-query -W -f '${Status}' -- "$1" 2>/dev/null) in
             hold*) echo "held $1" ;;
-            *' installed') ;;
-            *) if apt-cache show -- "$1" >/dev/null 2>&1; then echo "no_package $1"; else echo "unlisted $1"; fi ;;
+            '' | *' not-installed' | *' config-files')
+                if apt-cache show -- "$1" >/dev/null 2>&1; then echo "no_package $1"; else echo "unlisted $1"; fi ;;
         esac
     elif command -v rpm >/dev/null; then
         rpm -q --quiet --whatprovides -- "$1" || echo "no_package $1"
     fi
 }
 
+# Neither command refreshes the lists of packages.
+ask_versions() {
+    if has_dpkg; then
+        apt-cache -o APT::Cmd::Pattern-Only=true policy -- "$@" | awk '
+            /^[^ ]/ { name = $1; sub(/:.*/, "", name) }
+            $1 == "Installed:" && (now = $2) != "(none)" { print "installed", name, now }
+            $1 == "Candidate:" && now != "(none)" && $2 != now { print "available", name, $2 }'
+    else
+        rpm -q --qf 'installed %{NAME} %{EVR}\n' -- "$@" | grep '^installed '
+        dnf -q --cacheonly repoquery --upgrades --latest-limit 1 --qf 'available %{name} %{evr}\n' "$@" </dev/null | grep '^available '
+    fi
+} 2>/dev/null
+
 for address in $(hostname -I 2>/dev/null); do echo "address $address"; done
 [ "$(id -u)" = 0 ] || echo "user $(id -un)"
 if (: </dev/tty) 2>/dev/null; then echo "tty yes"; fi
-servers=
+servers='' packages=
 while [ $# -ge 2 ]; do
     main=
-    case $1 in servers) ask_servers "$2" ;; service) ask_service "$2" ;; package) ask_package "$2" ;; esac
+    "ask_$1" "$2"
     shift 2
 done
+# shellcheck disable=SC2086 # Names of packages have no spaces.
+[ -z "$packages" ] || ask_versions $packages

@@ -3,8 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 # Restarts a unit of systemd, but returns after ten seconds. The restart goes on, and "wait" waits for it again.
-#     sh -s -- restart|wait UNIT PID [AWAITED]... <redis_ha_restart.sh
+#     sh -s -- restart|wait|aof UNIT PID [AWAITED]... <redis_ha_restart.sh
 #     sh -s -- reload <redis_ha_restart.sh
+# "aof" only waits until the server has written its append-only file.
 # PID may be empty. The restart is done only when none of the AWAITED units is stopping or starting either.
 # It prints "done", "failed MESSAGE", or where the unit stands, in lines of the form "WORD VALUE".
 export LC_ALL=C
@@ -12,6 +13,7 @@ if [ "$1" = reload ]; then exec systemctl daemon-reload; fi
 
 property() { systemctl show -p "$1" -- "$unit" | sed "s/^$1=//"; }
 is_stopping_server() { [ "$(property SubState)" = stop-sigterm ] && grep -aqE '^[^ ]*(redis|valkey)' "/proc/$pid/comm"; }
+is_writing_aof() { grep -ls "^PPid:.$pid$" /proc/[0-9]*/status | sed 's/status$/cmdline/' | xargs grep -qsa aof-rewrite /dev/null; }
 
 # Runs a command of systemctl on the unit, and ends the script unless that succeeds in time.
 finish() {
@@ -40,7 +42,13 @@ finish() {
 action=$1 unit=$2 seen_pid=$3
 shift 3
 pid=$(property MainPID)
-if [ "$action" = restart ] && is_stopping_server; then
+if [ "$action" = aof ]; then
+    for _second in 1 2 3 4 5 6 7 8 9 10; do
+        is_writing_aof || { echo "done" && exit; }
+        sleep 1
+    done
+    printf 'state active\n' && exit
+elif [ "$action" = restart ] && is_stopping_server; then
     # The server has refused an earlier run's signal, and systemd sends only one.
     systemctl restart --no-block -- "$unit" && kill -TERM "$pid"
     finish start

@@ -38,7 +38,7 @@ argument_specs:
       rolling_maintenance_tasks:
         description:
           - The maintenance to run on each host. V(restart) restarts the servers, V(reboot) reboots the host, and V(upgrade) upgrades
-            O(rolling_packages) and restarts. Any other value is the path of your own task file. A relative path is resolved from the directory in which
+            their packages and restarts them. Any other value is the path of your own task file. A relative path is resolved from the directory in which
             Ansible was started.
         type: str
       rolling_before_tasks:
@@ -68,16 +68,16 @@ argument_specs:
       rolling_services:
         description:
           - The services that V(restart) and V(upgrade) restart, in this order. If you do not set it, the run restarts each server's own systemd unit.
-          - It then also restarts C(redis-server) and C(redis-sentinel) if they are running, or without systemd if the host has or needs them.
+          - Without systemd, it then restarts C(redis-server) and C(redis-sentinel), as far as the host's servers need them.
           - An empty list restarts nothing.
         type: list
         elements: str
       rolling_packages:
         description:
           - The packages that V(upgrade) upgrades. It installs those that are missing.
+          - If you do not set it, the run upgrades the packages that each host's servers come from, and installs no other.
         type: list
         elements: str
-        default: ["redis-server", "redis-sentinel"]
       rolling_reboot_timeout:
         description:
           - Time in seconds to wait for a host to reboot.

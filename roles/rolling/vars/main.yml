@@ -54,6 +54,7 @@ __rolling_plan: "{{ hostvars[__rolling_start.planner | default(inventory_hostnam
 __rolling_servers:
   servers: "{{ __rolling_plan.servers[inventory_hostname] }}"
   unmatched_pids: "{{ __rolling_plan.unmatched_pids }}"
+__rolling_old_versions: "{{ __rolling_plan.state.packages[inventory_hostname] | default({}) }}"
 
 # The calls of redis_ha_pending_edits.sh that the last step has asked for.
 __rolling_calls: "{{ __rolling_visit.calls | default([]) }}"
@@ -109,6 +110,6 @@ __rolling_left: "{{ __rolling_progress.hosts | difference(__rolling_progress.don
 __rolling_run:
   role: rolling
   plan: "{{ rolling_plan | default({}) }}"
-  title: Rolling maintenance
+  title: "Rolling maintenance: {{ __rolling_of_the_run.maintenance_tasks }}{{ ', with failback' if __rolling_of_the_run.give_back else '' }}"
   notes: "{{ __rolling_plan.notes | default([]) }}"
   guard: "{{ __rolling_guard | combine({'options': __rolling_of_the_run}) }}"

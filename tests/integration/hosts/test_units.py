@@ -61,7 +61,7 @@ def test_upgrade_restarts_a_sentinel_that_the_package_would_have_restarted(works
 def test_upgrade_tasks_of_the_example_restart_each_server_once(workspace):
     given = {"redis_os_family": "Debian", "redis_flavor": "redis", "has_node": True, "has_sentinel": True}
     given |= {"service_names": {"node": "redis-server", "sentinel": "redis-sentinel"}}
-    given |= {"redis_address": "{{ ansible_host }}", "ports": {"node": 6379}}
+    given |= {"redis_address": "{{ ansible_host }}", "ports": {"node": 6379, "sentinel": 26379}}
     with Site(workspace, node_config=["appendonly yes"]) as site:
         site.b.run("apt-get update")
         before = site.processes()

@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+
+from lab.hosts.image import REDIS_ON_DEBIAN_12, VALKEY_ON_DEBIAN_13, WITH_DNF, WITH_NEEDRESTART, Image
 
 SENTINEL_PORT = 26379
 
@@ -26,10 +28,6 @@ class Service:
     master_name: str | None = None
     is_supervised: bool = False
 
-    @property
-    def log_file(self) -> str:
-        return f"/var/log/redis/{self.name}.log"
-
 
 @dataclass(frozen=True)
 class Layout:
@@ -37,12 +35,18 @@ class Layout:
 
     Attributes:
         files: The texts of the files that define the services, by their paths.
+        shipped_units: The units that the image's packages bring.
     """
 
     name: str
     nodes: tuple[Service, ...]
     sentinel: Service
     files: dict[str, str] = field(default_factory=dict, compare=False)
+    image: Image = REDIS_ON_DEBIAN_12
+    shipped_units: str = "redis-server redis-sentinel"
+
+    def log_file(self, service: Service) -> str:
+        return f"/var/log/{self.image.flavor}/{service.name}.log"
 
     @property
     def services(self) -> tuple[Service, ...]:
@@ -93,4 +97,19 @@ OWN_UNITS = Layout(
     "own_units", (_OWN_NODE,), _OWN_SENTINEL, _unit(_OWN_NODE, "redis-server") | _unit(_OWN_SENTINEL, "redis-sentinel")
 )
 SUPERVISOR = Layout("supervisor", (_SUPERVISED_NODE,), _SENTINEL, _supervisor_program(_SUPERVISED_NODE))
+NEEDRESTART = replace(DEBIAN, name="needrestart", image=WITH_NEEDRESTART)
+DNF = replace(
+    DEBIAN,
+    name="dnf",
+    nodes=(replace(DEBIAN.nodes[0], name="redis"),),
+    image=WITH_DNF,
+    shipped_units="redis redis-sentinel",
+)
+VALKEY = Layout(
+    "valkey",
+    (Service("valkey-server", 6379, "/etc/valkey/valkey.conf", "mymaster"),),
+    Service("valkey-sentinel", SENTINEL_PORT, "/etc/valkey/sentinel.conf"),
+    image=VALKEY_ON_DEBIAN_13,
+    shipped_units="valkey-server valkey-sentinel",
+)
 LAYOUTS = (DEBIAN, INSTANCES, OWN_UNITS, SUPERVISOR)

@@ -14,7 +14,7 @@ from pathlib import Path
 from lab.hosts.cgroups import processes_in
 from lab.hosts.host import Host
 
-_TITLE = re.compile(r"\S*redis-(?:server|sentinel) \S+:(\d+)\b")
+_TITLE = re.compile(r"\S*(?:redis|valkey)-(?:server|sentinel) \S+:(\d+)\b")
 """A child that saves the data has another title."""
 _START_TIME_FIELD = 19
 """Counted from the first field after the program's name in /proc/PID/stat."""
@@ -70,6 +70,6 @@ def _describe(process: Path, port: int, unit: str, log: str) -> ServerProcess:
         started_s=ticks / os.sysconf("SC_CLK_TCK"),
         exe=str((process / "exe").readlink()),
         unit=unit,
-        starts=log.count("Redis is starting"),
-        full_resyncs=log.count("Full resync from master"),
+        starts=len(re.findall("(?:Redis|Valkey) is starting", log)),
+        full_resyncs=log.count("Full resync from "),
     )

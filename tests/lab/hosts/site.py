@@ -87,7 +87,7 @@ class Site:
 
     def __enter__(self) -> Self:
         with contextlib.ExitStack() as undo:
-            self.network = undo.enter_context(Network())
+            self.network = undo.enter_context(Network(self.layout.image))
             self.hosts = self.network.boot(*NAMES)
             self.a, self.b, self.c = self.hosts
             self._start_servers()
@@ -195,7 +195,7 @@ class Site:
 
     def processes(self) -> dict[tuple[str, int], ServerProcess]:
         """Return every server that runs, also one that should not, by the name of its host and its port."""
-        logs = {service.port: service.log_file for service in self.layout.services}
+        logs = {service.port: self.layout.log_file(service) for service in self.layout.services}
         return {
             (host.name, port): process for host in self.hosts for port, process in server_processes(host, logs).items()
         }
@@ -265,18 +265,19 @@ class Site:
             return False
 
     def _configure(self, host: Host) -> None:
-        host.run("systemctl disable --now redis-server redis-sentinel; rm -f /var/log/redis/* /var/lib/redis/*")
-        shipped = host.read("/etc/redis/redis.conf")
+        flavor = self.layout.image.flavor
+        host.run(f"systemctl disable --now {self.layout.shipped_units}; rm -f /var/log/{flavor}/* /var/lib/{flavor}/*")
+        shipped = host.read(f"/etc/{flavor}/{flavor}.conf")
         for node in self.layout.nodes:
-            host.write(node.config_file, shipped + _text(self._node_lines(host, node)), owner="redis", mode=0o640)
-        host.write(self.layout.sentinel.config_file, _text(self._sentinel_lines()), owner="redis", mode=0o640)
+            host.write(node.config_file, shipped + _text(self._node_lines(host, node)), owner=flavor, mode=0o640)
+        host.write(self.layout.sentinel.config_file, _text(self._sentinel_lines()), owner=flavor, mode=0o640)
         for path, text in self.layout.files.items():
             host.write(path, text)
 
     def _node_lines(self, host: Host, node: Service) -> list[str]:
-        lines = ["bind 0.0.0.0", "protected-mode no", f"port {node.port}", f"logfile {node.log_file}"]
+        lines = ["bind 0.0.0.0", "protected-mode no", f"port {node.port}", f"logfile {self.layout.log_file(node)}"]
         lines.append("repl-diskless-sync-delay 0")
-        if node not in DEBIAN.nodes:
+        if node.name not in self.layout.shipped_units.split():
             lines += ['pidfile ""', f"dbfilename {node.port}.rdb", f"appenddirname appendonly-{node.port}"]
         if self.password:
             lines += [f"requirepass {self.password}", f"masterauth {self.password}"]
@@ -286,7 +287,8 @@ class Site:
 
     def _sentinel_lines(self) -> list[str]:
         sentinel = self.layout.sentinel
-        lines = [f"port {sentinel.port}", "protected-mode no", f"logfile {sentinel.log_file}", "dir /var/lib/redis"]
+        lines = [f"port {sentinel.port}", "protected-mode no", f"logfile {self.layout.log_file(sentinel)}"]
+        lines.append(f"dir /var/lib/{self.layout.image.flavor}")
         if self.password:
             lines.append(f"requirepass {self.password}")
         for node in self.layout.nodes:

@@ -12,16 +12,12 @@ import functools
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
-from typing import Any
 
 from ....module_utils._model.text_enum import TextEnum
-from ..._common.text import listed
 from ..._records.parser import Message, Names, parse_lines
 
 NODE_SERVICE, SENTINEL_SERVICE = DEFAULT_SERVICES = ("redis-server", "redis-sentinel")
 USUAL_SERVICES = ("redis-server", "redis", "valkey-server", "valkey", "redis-sentinel", "valkey-sentinel")
-_SERVER_PACKAGE = re.compile(r"(^|/)(redis|valkey)\d*(-stack)?(-server|-sentinel|-tools)?($|[*=<>:_.]|-[\d*])")
-"""A package of the servers, which may be given with a version, as a pattern or as a file."""
 
 
 @dataclass(frozen=True)
@@ -31,9 +27,12 @@ class Facts:
     Attributes:
         user: The user who ran it, unless that is root.
         service: The services that exist. ``unit`` has the real name of each, and ``main`` the PID of its main process.
-        server: The services whose main process is a server. ``replaced`` has those whose program has been deleted.
+        server: The services whose main process is a server. ``replaced`` has those whose program has been deleted,
+            and ``outdated`` also those with a deleted library.
         other: A service -> the PID of a server in it that is none of those that were asked for.
         within: The PID of a server -> the unit in which it runs. ``own`` has the units that run nothing else.
+        owner: The PID of a server -> the package of its program. ``own_package`` has all of the same source.
+        installed: A package -> its version. ``available`` has the newer one in the host's lists, if there is one.
         no_package: The packages that are not installed. ``unlisted`` has those that apt does not know either.
     """
 
@@ -48,9 +47,14 @@ class Facts:
     disabled: tuple[str, ...]
     server: tuple[str, ...]
     replaced: tuple[str, ...]
+    outdated: tuple[str, ...]
     other: Mapping[str, str]
     within: Mapping[str, str]
     own: Mapping[str, str]
+    owner: Mapping[str, str]
+    own_package: tuple[str, ...]
+    installed: Mapping[str, str]
+    available: Mapping[str, str]
     held: tuple[str, ...]
     no_package: tuple[str, ...]
     unlisted: tuple[str, ...]
@@ -66,12 +70,22 @@ class Fault(TextEnum):
 
 @dataclass(frozen=True)
 class Server:
-    """A server on the host. ``pid`` is 0 if it does not answer, and ``unit`` is its own unit as found earlier."""
+    """A server on the host. ``pid`` is 0 if it does not answer. ``unit`` and ``package`` are as found earlier."""
 
     address: str
     pid: int
     is_sentinel: bool
     unit: str
+    package: str
+
+    @property
+    def port(self) -> str:
+        return self.address.rpartition(":")[2]
+
+    @property
+    def name(self) -> str:
+        """Return how a finding names it: without its address, so that hosts of one kind share the finding."""
+        return f"the server on port {self.port}"
 
     @property
     def default_service(self) -> str:
@@ -84,6 +98,7 @@ class Look:
 
     Attributes:
         unmatched_pids: The PIDs of the Sentinels that match no inventory host. One may use a second address of this host.
+        checksum: Changes when the user changes what the maintenance does: the packages, or the task file.
         has_before_tasks: Whether the user's tasks run first. They may open the way to the host, or install something.
         refusals: Cause and remedy for each variable and task file on which the run is sure to fail.
         doubts: Those for their other faults.
@@ -97,6 +112,8 @@ class Look:
     services: Names
     has_default_services: bool
     packages: Names
+    has_default_packages: bool
+    checksum: str
     has_before_tasks: bool
     is_local: bool
     refusals: tuple[str, ...]
@@ -132,6 +149,10 @@ class Look:
         """Return the unit that runs this server and nothing else; empty if there is none."""
         return self.facts.own.get(str(server.pid), "") if self.unit_around(server) else server.unit
 
+    def package_of(self, server: Server) -> str:
+        """Return the package that owns this server's program; empty if none is known."""
+        return self.facts.owner.get(str(server.pid), server.package)
+
     def unit_of(self, service: str) -> str:
         """Return the real name of a service, which may be given by an alias."""
         return self.facts.unit.get(service) or service
@@ -153,27 +174,22 @@ class Look:
         return self.unit_of(name) if may_run_it and not self.runs_foreign_server(name) else ""
 
 
-def questions(look: Look) -> list[str]:
-    """Return the arguments of redis_ha_look.sh that ask a host for what its maintenance needs."""
-    units = filter(None, (server.unit for server in look.servers))
+def questions(look: Look, planned: Look) -> list[str]:
+    """Return the arguments of redis_ha_look.sh that ask a host for what its maintenance needs.
+
+    The servers may have restarted since the look of the plan, so the host is also asked for what that has found.
+    """
+    units = filter(None, [*(server.unit for server in look.servers), *services_to_restart(planned)])
+    upgraded = look.servers if look.maintenance == "upgrade" else ()
     asked = {
         "servers": [" ".join(str(server.pid) for server in look.servers if server.pid)],
         "service": dict.fromkeys([*look.restarts, *units, *USUAL_SERVICES]),
+        "program": [str(server.pid) for server in upgraded if server.pid],
+        "owner": dict.fromkeys(filter(None, map(planned.package_of, upgraded))),
         # A package may also be given by a version, a pattern or a file.
         "package": [it for it in look.packages if re.fullmatch(r"[a-z0-9+-]+", it)],
     }
     return [word for kind, names in asked.items() for name in names for word in (kind, name)]
-
-
-def installs(packages: object) -> dict[str, Any]:
-    """Split ``rolling_packages`` into the other packages, which are installed as usual, and those of the servers."""
-    names = listed(packages)
-    # Files may need each other, and no repository would supply the missing one.
-    files = [name for name in names if name.endswith(".rpm")]
-    together = files if any(map(_SERVER_PACKAGE.search, files)) else []
-    own = [name for name in names if _SERVER_PACKAGE.search(name) or name in together]
-    parts = [([name for name in names if name not in own], {}), (own, {"SYSTEMD_OFFLINE": "1"})]
-    return {"installs": [{"names": part, "environment": environment} for part, environment in parts if part]}
 
 
 def services_to_restart(look: Look) -> list[str]:
@@ -201,6 +217,13 @@ def services_now(planned: Look, look: Look) -> list[str]:
     replaced = {name for name in replaced if not look.runs_foreign_server(name)}
     more = set(map(look.unit_of, replaced)) - set(map(look.unit_of, services))
     return [*services, *sorted(more if look.maintenance == "upgrade" else ())]
+
+
+def restarted_since(before: Look, look: Look) -> list[str]:
+    """Return the services whose server a package or needrestart has restarted between two looks."""
+    return [
+        name for name in look.facts.server if before.stdout and before.facts.main.get(name) != look.facts.main.get(name)
+    ]
 
 
 def missing_services(look: Look, services: Iterable[str]) -> list[str]:

@@ -33,8 +33,9 @@ from .inventory import (
     wanted_hosts,
     warn_of_unmatched_sentinels,
 )
-from .look import Look, Server, disabled_units, services_to_restart
+from .look import Look, Server, disabled_units
 from .order import batches, shared_machine_obstacles
+from .plan_text import plan_lines, summary
 from .readiness import failed_save_warnings, judge_hosts
 from .refused_writes import MIN_REPLICAS, refused_writes
 from .saving import read_saving, saving_before
@@ -49,6 +50,7 @@ from .state_file import (
     stored_sentinels,
     with_changed_hosts,
     with_checksums,
+    with_looks,
     without_refusals,
 )
 from .takedown import one_machine_obstacle, takedown_obstacles
@@ -154,11 +156,9 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
     answers = [replace(it, has_own_tasks=it.item.host in own) for it in inputs.answers]
     unsaved_roles = unsaved_role_warnings(groups, answers, in_turn, inputs.rewrite_config)
     edits, edit_lines = survey(answers, visited, wanted)
-    units = {it.address: look.own_unit(it) for look in inputs.looks.values() for it in look.servers}
     record = replace(
-        record,
+        with_looks(record, inputs.looks),
         is_open=True,
-        units={**record.units, **{address: unit for address, unit in units.items() if unit}},
         # What an interrupted run's watcher has seen is not known.
         has_unsure_roles=record.has_unsure_roles or record.is_drained,
         saving=saving_before(record.saving, read_saving(nodes, inputs.health, answers), _begun(groups, record)),
@@ -183,11 +183,11 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         "batches": order,
         "order": in_turn,
         "serial": [len(batch) for batch in order] or [1],
-        "summary": " ".join([_summary(groups, in_turn), *warnings]),
+        "summary": " ".join([summary(groups, in_turn, inputs.looks, inputs.give_back), *warnings]),
         "lines": [
             *description,
             *again,
-            *_plan_lines(groups, order, record, inputs.looks),
+            *plan_lines(groups, order, record, inputs.looks, inputs.give_back),
             *outsiders,
             *warnings,
             *(f"Warning: {doubt}" for doubt in doubts),
@@ -261,7 +261,8 @@ def _servers(groups: Sequence[MasterGroup], hosts: Sequence[str], record: Record
     """Return, for each host, the servers whose units it is to be asked for."""
     found: dict[str, list[dict[str, Any]]] = {host: [] for host in hosts}
     for it in servers_on(groups, hosts):
-        server = Server(it.address, it.process.pid, isinstance(it, Sentinel), record.units.get(it.address, ""))
+        earlier = (record.units.get(it.address, ""), record.owners.get(it.address, ""))
+        server = Server(it.address, it.process.pid, isinstance(it, Sentinel), *earlier)
         found[it.host].append(asdict(server))
     return found
 
@@ -291,8 +292,7 @@ def _rewritten_hosts(groups: Sequence[MasterGroup], record: Record) -> list[str]
 
 def _begun(groups: Sequence[MasterGroup], record: Record) -> set[str]:
     """Return the nodes on the hosts that an earlier run has touched."""
-    hosts = [*record.in_hand, *(host for visit in record.visits for host in visit["hosts"])]
-    return {node.address for group in groups for node in group.on(hosts)}
+    return {node.address for group in groups for node in group.on(record.begun)}
 
 
 def _list_blocked_before(inputs: PlanInput, groups: Sequence[MasterGroup], record: Record) -> tuple[str, ...]:
@@ -321,15 +321,19 @@ def _normalize_sentinels(sentinels: Any) -> tuple[str, ...]:
 
 
 def _with_edited_hosts_again(inputs: PlanInput, record: Record) -> tuple[Record, list[str]]:
-    """Mark finished hosts as not done if their redis.conf has changed since. Return the state and the plan's lines.
+    """Mark finished hosts as not done if what they should get has changed. Return the state and the plan's lines.
 
-    This applies only to ``restart`` and ``reboot``, because other maintenance tasks may edit the files themselves.
+    redis.conf counts only for ``restart`` and ``reboot``, because other maintenance tasks may edit it themselves.
     """
-    if inputs.maintenance not in ("restart", "reboot"):
-        return record, []
-    revised = with_checksums(record, checksums(inputs.answers))
+    if inputs.maintenance in ("restart", "reboot"):
+        changed, now = "its configuration", checksums(inputs.answers)
+    else:
+        changed = "rolling_packages" if inputs.maintenance == "upgrade" else "the task file"
+        kept = record.done if inputs.resume_with_new_hosts else ()
+        now = {f"{host}:/": it.checksum for host, it in inputs.looks.items() if it.checksum and host not in kept}
+    revised = with_checksums(record, now)
     again = [host for host in record.done if host not in revised.done]
-    return revised, [f"{host}: is maintained again, because its configuration has changed" for host in again]
+    return revised, [f"{host}: is maintained again, because {changed} has changed" for host in again]
 
 
 def _remaining_batches(
@@ -477,29 +481,3 @@ def failed_checks(health: Health, waivers: Sequence[str]) -> list[str]:
     if "checks" not in health.raw:
         return [health.reason]
     return [f"{check.name}: {check.detail}" for check in root_causes(health.unwaived(waivers))]
-
-
-def _summary(groups: Sequence[MasterGroup], hosts: Sequence[str]) -> str:
-    """Return the headline of a dry run: the hosts to maintain and the masters to move; empty if no host is left."""
-    masters = sorted(group.name for group in groups if group.master_on(hosts))
-    moves = f" It would move {abridged(masters)}." if masters else ""
-    return f"A real run would maintain these hosts in turn: {abridged(hosts)}.{moves}" if hosts else ""
-
-
-def _plan_lines(
-    groups: Sequence[MasterGroup], order: Sequence[Sequence[str]], record: Record, looks: Mapping[str, Look]
-) -> list[str]:
-    lines = [f"done before: {', '.join(record.done)}"] if record.done else []
-    if record.in_hand:
-        lines.append(f"not finished: {', '.join(record.in_hand)}. The run resumes there, and repeats its tasks.")
-    for number, batch in enumerate(order, 1):
-        for host in batch:
-            masters = sorted(group.name for group in groups if group.master_on([host]))
-            carried = f"needs a switchover of {abridged(masters)}" if masters else "has no master now"
-            masters_nodes = (it for group in groups for it in group.nodes if it.address == group.master)
-            if others := sorted({node.host for node in masters_nodes if host in node.may_be_on}):
-                carried += f", because this host may be the same machine as {abridged(others)}"
-            if host in looks and looks[host].stdout and (services := services_to_restart(looks[host])):
-                carried += f"; restarts {', '.join(services)}"
-            lines.append(f"{number:>3}. {host}: {carried}")
-    return lines or ["every host is done"]

@@ -18,6 +18,7 @@ from ..._records.health import MasterView
 from ..task_files import READY_MADE
 from .groups import MasterGroup, Node, Sentinel
 from .look import Fault, Look, Server, disabled_units, missing_services, servers_left_running, services_to_restart
+from .packages import installs, servers_without_package
 
 
 class Finding(NamedTuple):
@@ -117,8 +118,10 @@ def _lacks(look: Look) -> Iterator[Finding]:
 
 
 def _package_findings(look: Look) -> Iterator[Finding]:
-    if not look.packages:
-        yield Finding("rolling_packages is empty, so nothing is upgraded. Name the servers' packages there.")
+    if unowned := servers_without_package(look):
+        yield Finding(no_package_message(unowned), not (look.has_before_tasks or look.facts.user))
+    if not (look.packages or look.has_default_packages):
+        yield Finding("rolling_packages is empty, so nothing is upgraded. To upgrade the servers, leave it unset.")
     if absent := look.facts.no_package:
         yield Finding(
             f"upgrade will install what is not installed now: {', '.join(absent)}. "
@@ -129,10 +132,19 @@ def _package_findings(look: Look) -> Iterator[Finding]:
             f"upgrade may fail, because apt's current lists have no package {' or '.join(unlisted)}. "
             "Check rolling_packages."
         )
-    if held := look.facts.held:
+    if held := [name for name in look.facts.held if name in (*look.packages, *installs(look).own)]:
         yield Finding(
-            f"upgrade fails if there is a newer version of a held package: {', '.join(held)}. Run apt-mark unhold first."
+            f"upgrade fails if there is a newer version of a held package: {', '.join(held)}. Run apt-mark unhold first.",
+            not (look.has_before_tasks or look.facts.available.keys().isdisjoint(held)),
         )
+
+
+def no_package_message(servers: Sequence[Server]) -> str:
+    """Say that an upgrade would not know what to install for these servers."""
+    return (
+        f"no package of dpkg or RPM was found that owns the program of {' and '.join(it.name for it in servers)}. "
+        "Name the packages to upgrade in rolling_packages, or set rolling_maintenance_tasks to a file with your own tasks."
+    )
 
 
 def _service_findings(look: Look) -> Iterator[Finding]:
@@ -155,9 +167,8 @@ def _service_findings(look: Look) -> Iterator[Finding]:
 
 
 def _left_running_finding(look: Look, servers: Sequence[Server]) -> Finding:
-    # Ports instead of addresses, so that hosts of one kind share a finding.
-    places = ((server.address.rpartition(":")[2], look.unit_around(server)) for server in servers)
-    which = " and ".join(f"the server on port {port}{unit and f' (in the unit {unit})'}" for port, unit in places)
+    places = ((server.name, look.unit_around(server)) for server in servers)
+    which = " and ".join(f"{name}{unit and f' (in the unit {unit})'}" for name, unit in places)
     if not look.has_default_services:
         return Finding(f"rolling_services may not restart {which}. If that is not meant, correct the list.")
     return Finding(

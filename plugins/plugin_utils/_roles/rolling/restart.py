@@ -8,6 +8,7 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Callable
 
@@ -15,6 +16,22 @@ from ..._records.parser import parse_lines
 
 STUCK_S = 20.0
 """How long a server must be seen neither to stop nor to save. Redis itself waits up to ten seconds for replicas."""
+
+
+@dataclass(frozen=True)
+class Restart:
+    """The result of the step ``restart`` on one host.
+
+    Attributes:
+        run_began_s: Identifies the run, because a play may have several.
+        has_chosen_services: Whether the role itself has chosen the services to restart.
+        old_versions: Package -> its version before the upgrade.
+    """
+
+    run_began_s: str
+    has_chosen_services: bool
+    old_versions: Mapping[str, str]
+    new_versions: Mapping[str, str]
 
 
 @dataclass(frozen=True)
@@ -36,13 +53,23 @@ class Standing:
 
 
 def restart_unit(
-    unit: str, timeout_s: float, call: Callable[[str], str], show: Callable[[str], None], now_s: Callable[[], float]
+    unit: str,
+    timeout_s: float,
+    call: Callable[[str], str],
+    show: Callable[[str], None],
+    now_s: Callable[[], float],
+    is_new: bool = False,
 ) -> str:
     """Restart a unit, and return why that has failed; empty if it has not.
 
-    ``call`` runs redis_ha_restart.sh with ``restart`` or ``wait``, and returns its output some seconds later.
+    ``call`` runs redis_ha_restart.sh with an action, and returns its output some seconds later. A server that
+    ``is_new`` may be writing its first append-only file, and would refuse to stop.
     """
     began_s, stuck_since_s = now_s(), None
+    while is_new and parse_lines(Standing, call("aof")).state:
+        if now_s() - began_s >= timeout_s:
+            return f"{unit} has not written its append-only file within rolling_timeout, so it was not restarted"
+        show(f"{now_s() - began_s:7.1f} s  waiting: {unit} is writing its append-only file.")
     seen = parse_lines(Standing, call("restart"))
     while seen.state:
         waited_s, standing = now_s() - began_s, _describe(seen.unit or unit, seen)

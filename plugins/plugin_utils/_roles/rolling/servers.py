@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 
-from ....module_utils._model.abridged import abridged
+from ....module_utils._model.abridged import abridged, grouped
 from ....module_utils._model.wording import counted
 from .groups import MasterGroup, Node, Sentinel
 
@@ -75,6 +75,13 @@ def sentences(outcomes: Iterable[Outcome], done: Collection[str]) -> list[str]:
         return [f"{verdict}: {', '.join(it.address for it in them)}." for verdict, them in alike.items()]
     verdict, them = alike.popitem()
     return [f"{verdict}: {counted(len(them), 'server')} on {abridged(dict.fromkeys(it.host for it in them))}."]
+
+
+def unlike_builds(outcomes: Iterable[Outcome], done: Collection[str]) -> str:
+    """Return a warning if the servers on the ``done`` hosts do not all run one build; otherwise an empty text."""
+    builds = grouped((it.host, (it.version, it.build_id)) for it in outcomes if it.host in done and it.build_id)
+    listed = (f"{version} (build {build}) on {abridged(dict.fromkeys(it))}" for (version, build), it in builds.items())
+    return f"Warning: the servers run different builds: {'; '.join(listed)}." if len(builds) > 1 else ""
 
 
 def _verdict(it: Outcome) -> str:

@@ -21,6 +21,7 @@ from ..._common.results import Result
 from ..._records.move import Move, read_move
 from ..._records.parser import parse
 from .groups import MasterGroup, RefusalError
+from .look import Look
 from .servers import Outcome
 
 UNREADABLE = "unreadable"
@@ -75,9 +76,11 @@ class Record:
         sentinels: Every Sentinel. The one that the operator has named may be stopped when a run resumes.
         asked_sentinels: Those that the operator has named.
         is_open: Whether the last report of the maintenance is still to be written.
-        checksums: The checksums of the nodes' config files at the time of the last plan.
+        checksums: The checksums of the nodes' config files, or of each host's maintenance, at the last plan.
         servers: Whether each server on the hosts that were begun has been restarted, and its versions.
         units: Address of a server -> its own unit of systemd. A server that is stopped no longer shows that.
+        owners: Address of a server -> the package of its program.
+        packages: Host -> the version of each package before the upgrade. ``installed`` has those after it.
         saving: Address of a node -> which of ``appendonly``, ``save`` and a writable ``dir`` it had before its maintenance.
         has_unsure_roles: Whether a node may have restarted as a second master without the run seeing it.
     """
@@ -101,6 +104,9 @@ class Record:
     blocked_before: tuple[str, ...] = ()
     servers: tuple[Outcome, ...] = ()
     units: Mapping[str, str] = field(default_factory=dict)
+    owners: Mapping[str, str] = field(default_factory=dict)
+    packages: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    installed: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     saving: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     has_unsure_roles: bool = False
 
@@ -112,6 +118,11 @@ class Record:
     @property
     def hosts_are_done(self) -> bool:
         return set(self.hosts) <= set(self.done)
+
+    @property
+    def begun(self) -> list[str]:
+        """Return the hosts that a run has touched."""
+        return [*self.in_hand, *(host for visit in self.visits for host in visit["hosts"])]
 
     @property
     def addresses(self) -> set[str]:
@@ -291,6 +302,19 @@ def with_checksums(record: Record, checksums: Mapping[str, str]) -> Record:
     changed = {key for key, checksum in checksums.items() if record.checksums.get(key, checksum) != checksum}
     done = tuple(host for host in record.done if not any(key.startswith(f"{host}:/") for key in changed))
     return replace(record, done=done, checksums={**record.checksums, **checksums})
+
+
+def with_looks(record: Record, looks: Mapping[str, Look]) -> Record:
+    """Return the state with what the hosts show now, and may no longer show when a stopped run resumes."""
+    servers = [(look, server) for look in looks.values() for server in look.servers]
+    kept = {host: record.packages.get(host, {}) for host in record.begun}
+    versions = {host: {**look.facts.installed, **kept.get(host, {})} for host, look in looks.items()}
+    return replace(
+        record,
+        units={**record.units, **{it.address: unit for look, it in servers if (unit := look.own_unit(it))}},
+        owners={**record.owners, **{it.address: name for look, it in servers if (name := look.package_of(it))}},
+        packages={**record.packages, **{host: it for host, it in versions.items() if it}},
+    )
 
 
 def finish(record: Record, done: Iterable[str]) -> Record:

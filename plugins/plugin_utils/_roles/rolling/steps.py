@@ -11,7 +11,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import time
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, Callable
 
@@ -31,6 +31,7 @@ from .edits import Answer, calls, failures
 from .groups import MasterGroup, Node, RefusalError
 from .moves import finishing_drains, with_results
 from .plan import failed_checks, too_late
+from .restart import Restart
 from .saving import lost_saving, other_settings, read_saving
 from .state_file import Record, explain, finish, read_record
 
@@ -101,7 +102,7 @@ class Steps:
         store: Writes the state file. Returns why that has failed, or an empty text.
         show: Prints lines.
         now: The time in UTC.
-        must_restart: The hosts on which the role itself has chosen the services to restart.
+        restarts: What the restart of the services has told, by host.
         shown_moves: The switchovers whose results a drain has printed so far.
         answers: The results of the calls that the last task has asked for.
     """
@@ -113,7 +114,7 @@ class Steps:
     store: Callable[[Result], str]
     show: Callable[[list[str]], None]
     now: Callable[[], str]
-    must_restart: Collection[str] = ()
+    restarts: Mapping[str, Restart] = field(default_factory=dict)
     shown_moves: list[Move] = field(default_factory=list)
     answers: Sequence[Answer] = ()
 
@@ -264,8 +265,15 @@ class Steps:
         """Note which servers were restarted. If the role has chosen a host's services, all of them must have been."""
         topology = self._topology(_lock={"maintained": []})
         record, running = self.record, servers.servers_on(self._groups(topology), self.batch.hosts)
-        self.record = record = replace(record, servers=servers.after(record.servers, running))
-        if left := [it.address for it in record.servers if it.host in self.must_restart and it.restarted is False]:
+        upgrades = {host: it for host, it in self.restarts.items() if it.new_versions}
+        self.record = record = replace(
+            record,
+            servers=servers.after(record.servers, running),
+            packages={**record.packages, **{host: it.old_versions for host, it in upgrades.items()}},
+            installed={**record.installed, **{host: it.new_versions for host, it in upgrades.items()}},
+        )
+        chosen = [host for host, it in self.restarts.items() if it.has_chosen_services]
+        if left := [it.address for it in record.servers if it.host in chosen and it.restarted is False]:
             self._note_failure(
                 "maintenance",
                 f"{with_verb(left, 'was', 'were')} not restarted, as the run id shows. "

@@ -29,6 +29,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.g
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.moves import give_back, with_results
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.order import targets
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.plan import connection, plan
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.restart import Restart
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import (
     Record,
     end,
@@ -522,7 +523,8 @@ class Visit:
         options = {"after_tasks": "", **options}
         progress = Progress(parse(Batch, self.seen), self.seen["state"])
         effects = (self.module, self.store, self.lines.extend, lambda: LATER)
-        self.steps = Steps(progress, options, {"timeout": 77}, *effects, must_restart)
+        restarts = {host: Restart("1", True, {}, {}) for host in must_restart}
+        self.steps = Steps(progress, options, {"timeout": 77}, *effects, restarts)
         try:
             for step in steps:
                 self.run(step)

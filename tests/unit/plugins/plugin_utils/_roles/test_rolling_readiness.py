@@ -12,7 +12,6 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser 
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move_back import plan_failback
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.look import (
     Look,
-    installs,
     services_now,
     services_to_restart,
 )
@@ -68,6 +67,8 @@ MAIN_PROCESS = f"server redis-server\nmain redis-server {NODE_PID}\n"
 FOREIGN = "server redis-server\nmain redis-server 9\nother redis-server 9\n"
 OTHER_SENTINEL = "server redis-sentinel\nmain redis-sentinel 8\nother redis-sentinel 8\n"
 NO_UNIT = "no unit of systemd was found that restarts the server on port 6379"
+HELD = "held redis-server\n"
+OWN_PACKAGES = {"maintenance": "upgrade", "has_default_packages": True}
 STOPPED = {"server": {"pid": 0}}
 CASES: dict[str, tuple[str, dict[str, Any], dict[str, Any], str, str]] = {
     "all is there": (BOTH, {}, units(*DEFAULTS), "", ""),
@@ -120,7 +121,26 @@ CASES: dict[str, tuple[str, dict[str, Any], dict[str, Any], str, str]] = {
         "upgrade will install what is not installed now: redis-sentinel.",
     ),
     "a mistyped package": (NODE, UPGRADE, has(*DEFAULTS, more="unlisted rdis"), "warnings", "no package rdis."),
-    "a held package": (NODE, UPGRADE, has(*DEFAULTS, more="held redis"), "warnings", "held package: redis."),
+    "a held package": (NODE, UPGRADE, has(*DEFAULTS, more=HELD), "warnings", "held package: redis-server."),
+    "a held package with a fix": (
+        NODE,
+        UPGRADE,
+        has(*DEFAULTS, more=HELD + "available redis-server 2"),
+        "refusal",
+        "unhold",
+    ),
+    "a held package that is not upgraded": (
+        NODE,
+        UPGRADE,
+        has(*DEFAULTS, more="own_package redis\nheld redis"),
+        "",
+        "",
+    ),
+    "the servers' own packages": (BOTH, OWN_PACKAGES, units("a", "b", more="owner 11 x\nowner 22 y"), "", ""),
+    "a Sentinel built by hand": (BOTH, OWN_PACKAGES, units("a", "b", more="owner 11 x"), "refusal", "port 26379. Name"),
+    "a hook may install a package": (NODE, OWN_PACKAGES | HOOK, units("a"), "warnings", "no package of dpkg or RPM"),
+    "a stopped server's package": (NODE, OWN_PACKAGES | {"server": {"pid": 0, "package": "x"}}, has(*DEFAULTS), "", ""),
+    "a stopped server beside another": (NODE, OWN_PACKAGES | STOPPED, has(*DEFAULTS, more="own_package x"), "", ""),
     "the master's machine": (BOTH, {}, on(1), "refusal", "master 192.0.2.1:6379, which belongs to redis-1. A restart"),
     "the master's machine after a hook": (BOTH, REBOOT | HOOK, on(1), "refusal", "of the master"),
     "the master's machine for own tasks": (BOTH, OWN_TASKS, on(1), "refusal", "add host_login to rolling_waivers."),
@@ -232,25 +252,6 @@ def test_plan_lists_the_units_and_stores_them_for_a_resumed_run() -> None:
     found = planned(BOTH, {}, units("store", "watch"))
     assert "  2. redis-3: has no master now; restarts store, watch" in found["lines"]
     assert [it["unit"] for it in plan(asked(SITE, state=found["state"]))["servers"][BOTH]] == ["store", "watch"]
-
-
-def test_files_of_other_packages_are_installed_as_usual() -> None:
-    assert [it["names"] for it in installs("redis,/tmp/agent.rpm")["installs"]] == [["/tmp/agent.rpm"], ["redis"]]
-
-
-def test_only_the_servers_packages_are_kept_from_restarting_their_services() -> None:
-    assert installs("redis-server,redis-exporter,/tmp/valkey-9.rpm")["installs"] == [
-        {"names": ["redis-exporter"], "environment": {}},
-        {"names": ["redis-server", "/tmp/valkey-9.rpm"], "environment": {"SYSTEMD_OFFLINE": "1"}},
-    ]
-
-
-@pytest.mark.parametrize(
-    "packages",
-    [["redis-*"], ["redis.x86_64"], ["/tmp/valkey-compat-redis-8.0.2.noarch.rpm", "/tmp/valkey-8.0.2.x86_64.rpm"]],
-)
-def test_patterns_and_files_of_the_servers_packages_are_installed_in_one_go(packages: list[str]) -> None:
-    assert installs(packages)["installs"] == [{"names": packages, "environment": {"SYSTEMD_OFFLINE": "1"}}]
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,87 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which packages an upgrade installs on a host, and what it has installed.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Mapping
+from fnmatch import fnmatchcase
+from typing import NamedTuple
+
+from ....module_utils._model.abridged import abridged, grouped
+from .look import Look, Server
+
+Versions = Mapping[str, str]
+"""Package -> its version."""
+
+
+class Installs(NamedTuple):
+    """What to hand to the package manager: the servers' ``own`` packages first, and then the ``others``."""
+
+    own: list[str]
+    others: list[str]
+
+
+def installs(look: Look) -> Installs:
+    """Return the servers' own packages, or else ``rolling_packages`` split into those and the others."""
+    if look.has_default_packages:
+        return Installs(list(look.facts.own_package), [])
+    own = [it for it in look.packages if any(_is_named(package, it) for package in look.facts.own_package)]
+    if any(it.endswith(".rpm") for it in own):
+        # Files may need each other, and no repository would supply the missing one.
+        own += [it for it in look.packages if it.endswith(".rpm") and it not in own]
+    others = [it for it in look.packages if it not in own]
+    own += [name for name in look.facts.own_package if any(fnmatchcase(name, pattern) for pattern in others)]
+    return Installs(own, others)
+
+
+def _is_named(package: str, entry: str) -> bool:
+    """Return whether an entry of ``rolling_packages`` is this package: by name, with a version, or as a file."""
+    return bool(re.search(rf"(^|/){re.escape(package)}($|[=<>:_. ]|-\d)", entry))
+
+
+def servers_without_package(look: Look) -> list[Server]:
+    """Return the servers for which an upgrade would not know what to install."""
+    unowned = [server for server in look.servers if not look.package_of(server)]
+    # A stopped server most likely has the packages of the one beside it.
+    return [it for it in unowned if it.pid or not look.facts.own_package] if look.has_default_packages else []
+
+
+def planned(look: Look) -> str:
+    """Say what the upgrade of a host would install, as far as its present lists show."""
+    facts, (own, others) = look.facts, installs(look)
+    versions = {name: (facts.installed.get(name), facts.available.get(name)) for name in (*own, *others)}
+    parts = []
+    for (old, new), names in grouped(versions.items()).items():
+        unchanged = f" ({old}, nothing newer in the host's present lists)" if old else ""
+        parts.append(", ".join(names) + (f" from {old} to {new}" if old and new else unchanged))
+    return f"upgrades {', and '.join(parts) or 'its packages'}" if parts or look.has_default_packages else ""
+
+
+def installed_line(host: str, old: Versions, look: Look) -> list[str]:
+    """Say what the upgrade of a host has installed. ``old`` has the versions before, and ``look`` those after it."""
+    left = [f"{name} {version}" for name, version in look.facts.available.items()]
+    parts = [*_changes(old, look.facts.installed), *[f"still not installed: {', '.join(left)}"] * bool(left)]
+    return [f"{host}: {'; '.join(parts)}"] if parts else []
+
+
+def sentences(old: Mapping[str, Versions], new: Mapping[str, Versions], done: Collection[str]) -> list[str]:
+    """Say what was installed on the ``done`` hosts. ``old`` and ``new`` have the versions by host."""
+    changes = ((host, it) for host in done for it in _changes(old.get(host, {}), new.get(host, {})))
+    return [f"On {abridged(hosts)}, {change}." for change, hosts in grouped(changes).items()]
+
+
+def _changes(old: Versions, new: Versions) -> list[str]:
+    found = []
+    for (before, now), names in grouped((name, (old.get(name), it)) for name, it in new.items()).items():
+        if before == now:
+            found.append(f"nothing new was installed for {', '.join(names)} ({now})")
+        else:
+            found.append(f"{', '.join(names)} {now} {'were' if names[1:] else 'was'} installed")
+            found[-1] += f", instead of {before}" if before else ""
+    return found

@@ -1,0 +1,75 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""How the plan of a rolling maintenance reads: a line for each host, and the headline of a dry run.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from ....module_utils._model.abridged import abridged, grouped
+from ..task_files import READY_MADE
+from . import packages
+from .groups import MasterGroup
+from .look import Look, services_to_restart
+from .state_file import Record
+
+_FAILBACK = "In the end, each master moves back to where it was."
+
+
+def summary(groups: Sequence[MasterGroup], hosts: Sequence[str], looks: Mapping[str, Look], give_back: bool) -> str:
+    """Return the headline of a dry run: the hosts to maintain and the masters to move; empty if no host is left."""
+    masters = sorted(group.name for group in groups if group.master_on(hosts))
+    work = grouped((host, _work(looks[host])) for host in hosts if host in looks)
+    sentences = [
+        f"A real run would maintain these hosts in turn: {abridged(hosts)}.",
+        *(
+            f"On {abridged(them) if len(work) > 1 else 'each'}, it {' and '.join(it)}."
+            for it, them in work.items()
+            if it
+        ),
+        *[f"It would move {abridged(masters)}."] * bool(masters),
+        *[_FAILBACK] * give_back,
+    ]
+    return " ".join(sentences) if hosts else ""
+
+
+def plan_lines(
+    groups: Sequence[MasterGroup],
+    order: Sequence[Sequence[str]],
+    record: Record,
+    looks: Mapping[str, Look],
+    give_back: bool,
+) -> list[str]:
+    """Return the hosts in their order, each with what happens to it."""
+    lines = [f"done before: {', '.join(record.done)}"] if record.done else []
+    if record.in_hand:
+        lines.append(f"not finished: {', '.join(record.in_hand)}. The run resumes there, and repeats its tasks.")
+    for number, batch in enumerate(order, 1):
+        for host in batch:
+            parts = [_switchovers(groups, host), *(_work(looks[host]) if host in looks else ())]
+            lines.append(f"{number:>3}. {host}: {'; '.join(parts)}")
+    return [*(lines or ["every host is done"]), *[_FAILBACK] * give_back]
+
+
+def _switchovers(groups: Sequence[MasterGroup], host: str) -> str:
+    masters = sorted(group.name for group in groups if group.master_on([host]))
+    carried = f"needs a switchover of {abridged(masters)}" if masters else "has no master now"
+    masters_nodes = (it for group in groups for it in group.nodes if it.address == group.master)
+    others = sorted({node.host for node in masters_nodes if host in node.may_be_on})
+    return f"{carried}, because this host may be the same machine as {abridged(others)}" if others else carried
+
+
+def _work(look: Look) -> tuple[str, ...]:
+    """Say what the maintenance does on a host."""
+    services = services_to_restart(look) if look.stdout else ()
+    parts = (
+        f"runs the tasks in {look.maintenance}" if look.maintenance not in ("", *READY_MADE) else "",
+        "reboots the host" if look.maintenance == "reboot" else "",
+        packages.planned(look),
+        f"restarts {', '.join(services)}" if services else "",
+    )
+    return tuple(filter(None, parts))

@@ -1,0 +1,119 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A green upgrade has installed the fix, whatever the distribution and the product, and has restarted each server once."""
+
+from __future__ import annotations
+
+import pytest
+from integration.hosts.test_units import ONLY_B, plan_of, roll, starts_since
+
+from lab.checkout import CHECKOUT
+from lab.hosts.image import UPGRADE_SUFFIX
+from lab.hosts.layouts import DNF, NEEDRESTART, VALKEY
+from lab.hosts.site import Site
+
+AOF = ["appendonly yes"]
+ONCE_ON_B = {("redis-b", 6379): 1, ("redis-b", 26379): 1}
+
+
+def upgrade_under_load(site):
+    before = site.processes()
+    with site.write_load() as load:
+        run = roll(site, "upgrade")
+        assert run.succeeded, run.stdout
+    after = site.processes()
+    assert load.lost == 0
+    assert starts_since(site, before) == dict.fromkeys(before, 1)
+    assert max(now.full_resyncs - before[key].full_resyncs for key, now in after.items()) <= 1
+    assert not [key for key, now in after.items() if now.runs_deleted_program]
+    assert "Warning: " not in run.stdout
+    return run
+
+
+@pytest.mark.ci
+def test_upgrade_of_valkey_installs_no_redis(workspace):
+    names = "dpkg-query -W -f '${Package} '"
+    with Site(workspace, VALKEY, node_config=AOF) as site:
+        installed, old = site.a.run(names), site.a.run("dpkg-query -W -f '${Version}' valkey-server")
+        run = upgrade_under_load(site)
+        assert f"upgrades valkey-sentinel, valkey-server, valkey-tools from {old} to {old}{UPGRADE_SUFFIX};" in plan_of(
+            run
+        )
+        assert f"valkey-tools {old}{UPGRADE_SUFFIX} were installed, instead of {old}." in run.stdout
+        for host in site.hosts:
+            assert host.run(names) == installed
+            assert host.run("dpkg-query -W -f '${Version}' valkey-server") == old + UPGRADE_SUFFIX
+
+
+@pytest.mark.ci
+def test_upgrade_with_dnf_installs_a_fix_that_the_hosts_lists_do_not_know_yet(workspace):
+    with Site(workspace, DNF, node_config=AOF) as site:
+        site.a.run("dnf -q makecache")
+        for host in (site.b, site.c):
+            host.run("cd /srv/rpm; ln -sfn 1 published; dnf -q makecache; ln -sfn 2 published")
+        run = upgrade_under_load(site)
+        assert "redis-b: has no master now; upgrades redis (7.0.15-1.el9, nothing newer in" in plan_of(run)
+        assert "upgrades redis from 7.0.15-1.el9 to 7.0.15-2.el9; restarts redis, redis-sentinel" in plan_of(run)
+        assert "On redis-b, redis-c, redis-a, redis 7.0.15-2.el9 was installed, instead of 7.0.15-1.el9." in run.stdout
+        assert {host.run("rpm -q --qf %{RELEASE} redis") for host in site.hosts} == {"2.el9"}
+
+
+def test_host_without_the_fix_says_so_and_the_summary_warns_of_different_builds(workspace):
+    with Site(workspace, DNF) as site:
+        site.c.run("ln -sfn 1 /srv/rpm/published")
+        lists = site.b.run("ls -R /var/cache/dnf 2>&1 | grep -c repomd || true")
+        assert roll(site, "upgrade", check=True).succeeded
+        assert site.b.run("ls -R /var/cache/dnf 2>&1 | grep -c repomd || true") == lists, "a dry run refreshes nothing"
+        before = site.processes()
+        run = roll(site, "upgrade", rolling_hosts="redis-b,redis-c", rolling_packages=["*"])
+        assert run.succeeded, run.stdout
+        assert set(starts_since(site, before).values()) == {1}
+        assert "redis-c: nothing new was installed for redis (7.0.15-1.el9)" in run.stdout
+        assert "Warning: the servers run different builds" in run.stdout
+
+
+def test_program_of_no_package_is_refused_until_the_packages_are_named(workspace):
+    with Site(workspace) as site:
+        site.b.run("cp -L /usr/bin/redis-server /usr/local/bin/")
+        site.b.run(
+            "sed -i 's|/usr/bin/redis|/usr/local/bin/redis|; /ExecPaths/d' /lib/systemd/system/redis-server.service"
+        )
+        site.b.run("systemctl daemon-reload; systemctl restart redis-server")
+        site.wait_until_healthy()
+        refused = roll(site, "upgrade", check=True)
+        assert not refused.succeeded
+        assert (
+            "On redis-b, no package of dpkg or RPM was found that owns the program of the server on port 6379."
+            in refused.stdout
+        )
+        assert roll(site, "upgrade", check=True, rolling_packages="redis-sentinel").succeeded
+
+
+@pytest.mark.parametrize("tasks", ["upgrade", str(CHECKOUT / "examples/tasks/upgrade.yml")], ids=["role", "example"])
+def test_server_that_needrestart_has_restarted_is_not_restarted_again(workspace, tasks):
+    given = {"redis_os_family": "Debian", "redis_flavor": "redis", "has_node": True, "has_sentinel": True}
+    given |= {"service_names": {"node": "redis-server", "sentinel": "redis-sentinel"}}
+    given |= {"redis_address": "{{ ansible_host }}", "ports": {"node": 6379, "sentinel": 26379}}
+    other = "systemctl show -p MainPID other"
+    with Site(workspace, NEEDRESTART, node_config=AOF) as site:
+        site.b.run("systemd-run --unit other python3 -c 'import ssl, time; time.sleep(900)'")
+        before, other_before = site.processes(), site.b.run(other)
+        run = roll(site, tasks, rolling_packages=["*"], **given, **ONLY_B)
+        assert run.succeeded, run.stdout
+        assert starts_since(site, before) == ONCE_ON_B
+        assert not site.b.run("for pid in $(pgrep redis-); do grep 'r-xp.*(deleted)' /proc/$pid/maps || true; done")
+        assert site.b.run(other) != other_before, "needrestart still restarts the other services"
+
+
+def test_resumed_run_with_a_further_package_repeats_the_finished_host(workspace):
+    version = "dpkg-query -W -f '${Version}' libssl3"
+    with Site(workspace, NEEDRESTART) as site:
+        (site.project / "stop.yml").write_text("- fail:\n  when: inventory_hostname == 'redis-c'\n")
+        given = {"rolling_hosts": "redis-b,redis-c"}
+        stopped = roll(site, "upgrade", rolling_before_tasks=str(site.project / "stop.yml"), **given)
+        assert "Done: redis-b." in stopped.stdout
+        resumed = roll(site, "upgrade", rolling_packages="redis-server,libssl3", **given)
+        assert resumed.succeeded, resumed.stdout
+        assert "redis-b: is maintained again, because rolling_packages has changed" in plan_of(resumed)
+        assert [host.run(version).endswith(UPGRADE_SUFFIX) for host in site.hosts] == [False, True, True]
