@@ -59,6 +59,7 @@
     awx_setup_hosts_job_templates:
       - {name: Sentinel rolling maintenance, playbook: rolling_maintenance.yml, survey: rolling_maintenance, check: true, on_hosts: true}
       - {name: Sentinel drill, playbook: drill.yml, survey: drill, check: true, on_hosts: true}
+      - {name: Sentinel failback, playbook: move_back.yml, survey: move_back, check: true, on_hosts: true}
     awx_setup_deployments_job_templates:
       - {name: Sentinel deployments, playbook: fleet.yml, survey: fleet, check: true, slices: "{{ awx_setup_slices }}"}
       - {name: Sentinel deployments report, playbook: fleet_report.yml, survey: fleet_report, check: false, slices: 1}

@@ -16,6 +16,7 @@ awx_setup_descriptions:
   Sentinel cordon: Launch it to keep masters off some hosts for a while, and again to allow them there.
   Sentinel forget: Launch it when a server is gone for good. It removes that server from the Sentinels.
   Sentinel rolling maintenance: Launch it to restart, reboot or upgrade all hosts in turn, without an approval.
+  Sentinel failback: Launch it to return the masters after a rolling maintenance or a drill, without an approval.
   Sentinel drill: Launch it only where an outage is allowed. It stops the master, and times Sentinel's automatic failover.
   Sentinel deployments: Launch it to check, move or drain many deployments at once, without an approval.
   Sentinel deployments report: Do not launch it by itself. It is the last step of the workflow Sentinel deployments.

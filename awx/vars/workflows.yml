@@ -73,6 +73,26 @@ awx_setup_workflows:
         after: approval
         unified_job_template: {name: Sentinel rolling maintenance, type: job_template, organization: *organization}
 
+  - name: Sentinel failback window
+    description: Launch it with the answers that a rolling maintenance or a drill has printed, to return the masters after an approval.
+    # A site's own list of job templates may lack this one.
+    inventory: "{{ awx_setup_hosts_inventory if 'Sentinel failback' in awx_setup_hosts_job_templates | map(attribute='name') else '' }}"
+    survey: move_back
+    nodes:
+      - identifier: plan
+        job_type: check
+        unified_job_template: {name: Sentinel failback, type: job_template, organization: *organization}
+      - identifier: approval
+        after: plan
+        unified_job_template:
+          name: Move the masters back
+          description: The previous job shows the switchovers. Approve to make exactly those.
+          timeout: "{{ awx_setup_approval_timeout_s }}"
+          type: workflow_approval
+      - identifier: failback
+        after: approval
+        unified_job_template: {name: Sentinel failback, type: job_template, organization: *organization}
+
   - name: Sentinel deployments
     description: Launch it to move or drain the masters of many deployments after an approval. It ends with one report.
     inventory: "{{ awx_setup_deployments_inventory }}"

@@ -38,6 +38,7 @@ from ..plugin_utils._roles.changes import planned_changes
 from ..plugin_utils._roles.checks import precheck_artifacts
 from ..plugin_utils._roles.commands import origins, resume
 from ..plugin_utils._roles.window import (
+    TOUCHED,
     Verdict,
     concerned,
     failed_outcome,
@@ -349,9 +350,12 @@ class ActionModule(WindowAction):
         own = self.description.get("artifact")
         if own is None and self._has_one_master:
             own = history.summary(verdict.window.moves[-1], files)
-        ending = {"way_back": verdict.failback or None, "report_files": dict(files)}
+        ending: dict[str, Any] = {"way_back": verdict.failback or None, "report_files": dict(files)}
         if not isinstance(own, Mapping):
             return None
+        if self.author.role == "rolling":
+            # Its result is that of a task which only keeps a value.
+            ending |= {"failed": bool(verdict.window.failure), "changed": verdict.outcome in TOUCHED}
         # An empty artifact stays empty: a later node of the workflow may take that for "nothing was done".
         return {**own, **ending} if own else {}
 

@@ -23,6 +23,7 @@ from ..plugin_utils._records.parser import parse, require_keys
 from ..plugin_utils._roles.rolling.batch import Batch
 from ..plugin_utils._roles.rolling.restart import Restart
 from ..plugin_utils._roles.rolling.steps import Progress, Steps, StopError
+from ..plugin_utils._roles.rolling.why import Why
 
 TASK_FAILURES = "__rolling_task_failures"
 _FORWARDED_RESULT_KEYS = ("warnings", "deprecations", "diff")
@@ -52,15 +53,17 @@ class ActionModule(OwnHostAction):
         wanted, self._module_warnings_and_diff = list(self._task.args["steps"]), {}
         if on_own_host := {"look": self.look, "upgrade": self.upgrade, "restart": self.restart}.get(wanted[0]):
             return on_own_host()
-        # The output is about the whole batch, so it needs no host's name above it.
-        self._task = self._task.copy()
-        self._task.run_once = True
         path = Path(constants.DEFAULT_LOCAL_TMP, f"redis_ha_batch_{self.start['began_s']}")
         kept = json.loads(path.read_text("utf-8")) if path.exists() else {}
         progress = parse(Progress, kept.get("progress"))
         if self.variables["inventory_hostname"] not in progress.batch.hosts:
             batch = parse(Batch, require_keys(self.value_of("__rolling_batch"), Batch.__annotations__))
             progress, kept = Progress(batch, self.value_of("__rolling_state")), {}
+        if ask_why := {"await_start": self.await_start, "explain": self.explain}.get(wanted[0]):
+            return ask_why(progress.down_since_s)
+        # The output is about the whole batch, so it needs no host's name above it.
+        self._task = self._task.copy()
+        self._task.run_once = True
         results = kept.get("results", {})
         if (key := " ".join(wanted)) not in results:
             results[key] = self._run_steps(wanted, progress)
@@ -76,6 +79,7 @@ class ActionModule(OwnHostAction):
         """Run the steps, which change ``progress``. Return the result of the task."""
         hosts = {host: self.variables["hostvars"].raw_get(host) for host in progress.batch.hosts}
         restarts = {host: parse(Restart, it.get("__rolling_restart")) for host, it in hosts.items()}
+        whys = [parse(Why, it.get("__rolling_why")) for it in hosts.values()]
         steps = self._steps = Steps(
             progress,
             self.options,
@@ -85,6 +89,7 @@ class ActionModule(OwnHostAction):
             self.terminal.show_lines,
             now=lambda: in_utc(time.time()),
             restarts={host: it for host, it in restarts.items() if it.run_began_s == str(self.start["began_s"])},
+            whys=[it for it in whys if it.run_began_s == str(self.start["began_s"])],
         )
         lost = [host for host in hosts if host not in self.variables["ansible_play_batch"]]
         steps.note_hosts(lost, {host: self.mask(it.get(TASK_FAILURES) or {}) for host, it in hosts.items()})
@@ -98,7 +103,7 @@ class ActionModule(OwnHostAction):
         except StopError as error:
             steps.run("put_back")
             return {"failed": True, "msg": str(error), **({"calls": list(progress.calls)} if progress.calls else {})}
-        return {"calls": list(progress.calls), "has_cleanup": steps.has_cleanup()}
+        return {"calls": list(progress.calls), "has_cleanup": steps.has_cleanup(), "is_late": bool(progress.late_s)}
 
     def _record_move(self, row: Result) -> None:
         """Store the result of a switchover at once, because its drain may go on for a while, and be interrupted.

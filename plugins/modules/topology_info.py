@@ -107,6 +107,10 @@ masters:
           description: The id of its program's build, which a security fix changes even if the version stays.
           type: str
           version_added: 1.8.0
+        config_file:
+          description: The path of its configuration file, from C(INFO server).
+          type: str
+          version_added: 2.0.0
         tilt_total:
           description: How often it has been in TILT since it started. Only Valkey 9 and later report it.
           type: int

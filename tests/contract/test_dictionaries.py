@@ -12,7 +12,7 @@ import pytest
 import yaml
 from ansible_collections.redis_ha.sentinel.plugins.filter.main import INPUT_KEYS, decide
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import own_specs
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling import edits, look, restart
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling import edits, look, restart, why
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.batch import Batch
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.steps import ALWAYS, STAGES, Steps
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import OPTIONAL_KEYS
@@ -160,7 +160,12 @@ def test_rolling_role_names_every_step_and_no_other():
 
 @pytest.mark.parametrize(
     ("script", "kind", "others"),
-    [("look", look.Facts, set()), ("restart", restart.Standing, set()), ("pending_edits", edits.Files, {"written"})],
+    [
+        ("look", look.Facts, set()),
+        ("restart", restart.Standing, set()),
+        ("why", why.Seen, {"server"}),
+        ("pending_edits", edits.Files, {"written"}),
+    ],
 )
 def test_each_word_that_a_script_prints_has_a_field(script, kind, others):
     text = (ROLES / f"rolling/files/redis_ha_{script}.sh").read_text()

@@ -56,6 +56,7 @@ SCRIPTS = (
     "roles/rolling/files/redis_ha_look.sh",
     "roles/rolling/files/redis_ha_pending_edits.sh",
     "roles/rolling/files/redis_ha_restart.sh",
+    "roles/rolling/files/redis_ha_why.sh",
     "tests/lab/hosts/additions.sh",
     "tests/lab/hosts/host.sh",
     "tests/lab/hosts/image.sh",

@@ -55,6 +55,7 @@ def sentinel_view(view: SentinelView) -> dict[str, Any]:
         "process_run_id": view.process_id or None,
         "process_id": view.pid,
         "build_id": view.build_id or None,
+        "config_file": view.config_file or None,
         "tilt": view.tilt if view.reachable else None,
         "tilt_total": _none_if_negative(view.tilt_total),
         "master": _name(view.current),

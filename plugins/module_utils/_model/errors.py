@@ -103,6 +103,8 @@ class ErrorKind(TextEnum):
     DEFAULT_ADDRESS = "default_address"
     NOT_A_SENTINEL = "not_a_sentinel"
     OTHER_SERVICE = "other_service"
+    BUSY = "busy"
+    """A script, a function or a module's command has run for too long, and the server refuses other commands."""
     PROTECTED_MODE = "protected_mode"
     PASSWORD_MISSING = "password_missing"
     PASSWORD_UNEXPECTED = "password_unexpected"
@@ -166,4 +168,5 @@ class ReplyError(ServerError):
         super().__init__(f"{address}: {prefix} {message}")
         self.address = address
         self.prefix = prefix
+        self.kind = ErrorKind.BUSY if prefix == "BUSY" else self.kind
         self.message = message

@@ -57,6 +57,7 @@ class SentinelView:
     process_id: str = ""
     pid: int | None = None
     build_id: str = ""
+    config_file: str = ""
     tilt: bool = False
     tilt_total: int = -1
     master: MasterEntry | None = None

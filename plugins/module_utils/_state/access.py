@@ -39,6 +39,10 @@ _CLIENT_CERTIFICATE = "Unless the servers have tls-auth-clients no, also set cli
 
 _REMEDIES_BY_KIND = {
     **dict.fromkeys((ErrorKind.NO_CONTACT, ErrorKind.NO_ROUTE), "Look for a firewall, or a host that is off."),
+    ErrorKind.BUSY: (
+        "It is running a long script. Wait until that ends, or send it SCRIPT KILL or FUNCTION KILL, as its answer says."
+        " A script that has written cannot be killed."
+    ),
     ErrorKind.PASSWORD_MISSING: GIVE_PASSWORD,
     ErrorKind.PASSWORD_UNEXPECTED: DROP_PASSWORD,
     ErrorKind.CERTIFICATE_UNKNOWN_CA: f"Set ca_certs to the file of the servers' CA. {_CLIENT_CERTIFICATE}",
@@ -169,7 +173,8 @@ def node_check(snapshot: Snapshot, node: NodeView) -> Check:
     if check.name == "node_auth" and node.error_kind == ErrorKind.OTHER and len(snapshot.master_hosts) > 1:
         return replace(check, remedy=f"{check.remedy} {_ONE_LOGIN}")
     is_running_with_tls = may_need_tls(node) and heard_by(snapshot, node.address)
-    if check.name != "node_unreachable" or node.error_kind == ErrorKind.PROTECTED_MODE or is_running_with_tls:
+    has_answered = node.error_kind in (ErrorKind.PROTECTED_MODE, ErrorKind.BUSY)
+    if check.name != "node_unreachable" or has_answered or is_running_with_tls:
         return check
     if may_be_master(snapshot, node.address):
         return replace(

@@ -8,6 +8,7 @@ Pure: no sockets, no clock. This module is private to the collection redis_ha.se
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
@@ -31,6 +32,8 @@ ERRORS: dict[str, str] = {Verdict.STALLED: "servers_stalled", Verdict.TIMED_OUT:
 
 MAX_SHOWN = 3
 """The maximum number of unmet conditions shown in one progress line."""
+_UNSEEN = "is a Sentinel that does not see"
+_SECONDS = re.compile(r", and no Sentinel that answers has reached it for \d+ s|[\d.]+ m?s\b")
 
 SILENT = f"{ACCESS_REMEDY} If maintenance tasks have run on its host, check those first."
 WAIT_REMEDY = "Wait. If that does not help, read the logs of that server and of the master."
@@ -152,7 +155,7 @@ def _sentinel_link_problem(
         return "is a Sentinel that has no connection to the master yet", WAIT_REMEDY
     unseen = _unseen_by(snapshot, view, expected)
     if unseen:
-        return f"is a Sentinel that does not see {', '.join(map(str, unseen))} up yet", WAIT_REMEDY
+        return f"{_UNSEEN} {', '.join(map(str, unseen))} up yet", WAIT_REMEDY
     return ("", "") if view.quorum_ok else (f"is a Sentinel without a quorum: {view.quorum_detail}", AGREEMENT_REMEDY)
 
 
@@ -224,13 +227,36 @@ def progress_token(snapshots: Mapping[str, Snapshot], rows: Iterable[Missing]) -
 
 
 class ServersWait(Deadline):
-    """The wait of ``wait_for_servers``. It shows one line for all servers."""
+    """The wait of ``wait_for_servers``. Its line has only what has changed, and is otherwise a short sign of life."""
 
     report_interval_s = 10.0
 
+    def __init__(self, timeout_s: float, stall_timeout_s: float, report_interval_s: float | None = None) -> None:
+        super().__init__(timeout_s, stall_timeout_s, report_interval_s)
+        self._told: set[str] = set()
+        self._last_line_s = 0.0
+
     def _lines(self, now_s: float, result: Mapping[str, Any]) -> list[str]:
-        text = f"waiting: {short(result['missing'])}" if result["missing"] else "everything is back"
-        return [text] if self._is_due("", text, now_s, self.report_interval_s) else []
+        rows = result["missing"]
+        if not rows:
+            return ["everything is back"]
+        # While a server is away, the Sentinels that do not see it are no news.
+        rows = [row for row in rows if _UNSEEN not in row["detail"]] or rows
+        news = [row for row in rows if self._is_news(row, now_s)]
+        if not news and now_s - self._last_line_s < 3 * self.report_interval_s:
+            return []
+        self._last_line_s = now_s
+        awaited = abridged(dict.fromkeys(row["server"] or row["master_name"] for row in rows))
+        return [f"waiting: {short(news)}" if news else f"still waiting for {awaited}"]
+
+    def _is_news(self, row: Mapping[str, Any], now_s: float) -> bool:
+        """Return whether a row says something new. A count of seconds does not, and other numbers do at intervals."""
+        subject, text = f"{row['master_name']} {row['server']}", _SECONDS.sub("", row["detail"])
+        if f"{subject} {text}" in self._told:
+            return False
+        if is_due := self._is_due(subject, re.sub(r"[\d.,]+", "", text), now_s, self.report_interval_s):
+            self._told.add(f"{subject} {text}")
+        return is_due
 
 
 def short(rows: Iterable[Mapping[str, Any]]) -> str:

@@ -13,13 +13,15 @@ import os
 import time
 import zlib
 from collections.abc import Mapping, Sequence
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from pathlib import Path
 from typing import Any
 
 from ansible import context
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
+from ...module_utils._client.clock import Clock
+from ...module_utils._client.polling import polling_loop
 from .._common.results import Result
 from .._common.text import listed
 from .._guard.catalog import COLLECTION
@@ -29,13 +31,23 @@ from .._guard.resolver import OptionError
 from .._guard.variables import Variables
 from .._records.parser import parse, parse_lines
 from .._roles import task_files
-from .._roles.rolling import packages
-from .._roles.rolling.look import DEFAULT_SERVICES, Facts, Fault, Look, questions, restarted_since, services_now
+from .._roles.rolling import packages, why
+from .._roles.rolling.look import (
+    DEFAULT_SERVICES,
+    Facts,
+    Fault,
+    Look,
+    needs_reload,
+    questions,
+    restarted_since,
+    services_now,
+)
 from .._roles.rolling.readiness import no_package_message
 from .._roles.rolling.restart import Restart, restart_unit
 from .._roles.window import failure_of
 from .window import WindowAction
 
+_LOOK_AGAIN_S = 5.0
 _HOOKS = ("before_tasks", "maintenance_tasks", "after_tasks", "failure_tasks")
 _LISTS_BY_MAINTENANCE = {"restart": ["services"], "upgrade": ["services", "packages"]}
 
@@ -59,7 +71,13 @@ class OwnHostAction(WindowAction):
         # The role needs these two to reach the host's redis.conf from the play of another host.
         login = {"address": self._play_context.remote_addr}
         login |= {} if answer.get("fault") else {"has_tty": parse_lines(Facts, answer["stdout"]).tty}
-        return {**settings, **answer, **login, "is_local": self._connection.transport == "local"}
+        return {
+            **settings,
+            **answer,
+            **login,
+            "is_local": self._connection.transport == "local",
+            "is_job": bool(self.awx_variable("job_id")),
+        }
 
     def upgrade(self) -> dict[str, Any]:
         """Install the new versions. Return the fields of the ``Look`` before that."""
@@ -93,20 +111,50 @@ class OwnHostAction(WindowAction):
         self.terminal.show_lines(packages.installed_line(host, old_versions, look))
         new = restarted_since(before, look)
         services = [it for it in services_now(self._planned, look) if it not in new or it in look.facts.outdated]
+        if needs_reload(look, services):
+            self._run_script("redis_ha_restart.sh", ["reload"])
         units = sorted(set(look.facts.within.values()))
         for name in services:
             self.terminal.show(f"{host}: restarts {name}")
             # A restart spreads to the units that are part of the service, but systemctl does not wait for those.
             awaited = units if name == services[-1] else []
-            why = (
+            cause = (
                 self._restart_unit(name, look, awaited, name in new)
                 if look.facts.systemd
                 else self._restart_service(name)
             )
-            if why:
-                return {"failed": True, "msg": why}
+            if cause:
+                return {"failed": True, "msg": cause}
         told = Restart(str(self.start["began_s"]), look.has_default_services, old_versions, look.facts.installed)
         return {"changed": bool(services), **asdict(told)}
+
+    def await_start(self, down_since_s: float) -> dict[str, Any]:
+        """Wait while systemd is starting a server of the host, and return the fields of a ``Why``."""
+        is_told = False
+        for waited_s in polling_loop(Clock(), _LOOK_AGAIN_S, self.options["stall_timeout"]):
+            found = self._why(down_since_s)
+            # If the run stops now, its last message has the causes.
+            if found.causes and not (is_told or found.given_up):
+                self.terminal.show("\n".join(found.causes))
+                is_told = True
+            if found.given_up or not found.is_starting:
+                break
+            if not waited_s:
+                self.terminal.show(f"{self.variables['inventory_hostname']}: waiting for systemd to start a server")
+        return asdict(found)
+
+    def explain(self, down_since_s: float) -> dict[str, Any]:
+        """Return the fields of a ``Why``. It has no cause unless the run has stopped while its servers were away."""
+        return asdict(self._why(down_since_s))
+
+    def _why(self, down_since_s: float) -> why.Why:
+        look, stdout = self._planned, ""
+        # A host that the plan could not log in to is left alone.
+        if down_since_s and look.stdout:
+            answer = self._run_script("redis_ha_why.sh", why.arguments(look, time.time() - down_since_s))
+            stdout = answer.get("stdout", "")
+        found = why.read_why(look, stdout, str(self.start["began_s"]))
+        return replace(found, causes=tuple(self.mask(list(found.causes))))
 
     @property
     def _planned(self) -> Look:

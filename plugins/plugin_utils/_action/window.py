@@ -152,7 +152,8 @@ class WindowAction(ActionBase):
         """Return the failback ``command``. In AWX, where users have no shell, return the answers for a survey."""
         if not (command and self.awx_variable("job_id")):
             return command
-        return self.command(lambda run: failback_answers(moves, run, has_one_master))
+        is_on_hosts = self.author.role in ("rolling", "drill")
+        return self.command(lambda run: failback_answers(moves, run, has_one_master, is_on_hosts))
 
     @property
     def withheld_note(self) -> str:

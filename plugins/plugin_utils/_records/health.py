@@ -70,6 +70,7 @@ class SentinelRow:
     process_id: int
     version: str
     build_id: str
+    config_file: str
 
 
 @dataclass(frozen=True)

@@ -244,9 +244,12 @@ def _waivers_option(moves: Sequence[Move], run: Invocation) -> dict[str, str]:
     return {"waivers": ",".join(needed)} if needed != own else {}
 
 
-def failback_answers(moves: Sequence[Move], run: Invocation, has_one_master: bool) -> str:
-    """Say what to launch in AWX for the failback, and with which answers. See :func:`failback` for the arguments."""
-    places = origins(moves)
+def failback_answers(moves: Sequence[Move], run: Invocation, has_one_master: bool, is_on_hosts: bool) -> str:
+    """Say what to launch in AWX for the failback, and with which answers. See :func:`failback` for the arguments.
+
+    A job that ``is_on_hosts`` has another inventory than a switchover, and its failback needs the same one.
+    """
+    places, has_one_master = origins(moves), has_one_master and not is_on_hosts
     if has_one_master:
         ((name, (was, now)),) = places.items()
         playbook, options = "failover", {"master_name": name, "target": was, "expected_master": now}
@@ -262,8 +265,9 @@ def failback_answers(moves: Sequence[Move], run: Invocation, has_one_master: boo
     limit = run.deployment_limit and f" and the limit {run.deployment_limit}"
     is_unwritable = all(move.fails_back_without_rewrite for move in moves if move.moved)
     first = "set redis_ha_rewrite_config to false in the inventory. Then " * is_unwritable
+    of_many = "Sentinel failback window" if is_on_hosts else "Sentinel move back"
     # A full stop would be copied with the last value.
-    return f"In AWX, {first}launch {of_one_master if has_one_master else 'Sentinel move back'} with {words}{limit}"
+    return f"In AWX, {first}launch {of_one_master if has_one_master else of_many} with {words}{limit}"
 
 
 def resume(run: Invocation, deadlines: Collection[str] = (), expected_master: str = "") -> str:

@@ -49,13 +49,18 @@ def flow(seen: Result) -> dict[str, Any]:
         "to_run": [*(row["name"] for row in planned), *waiting],
         "approved": _approvals(planned),
         "holds": _holds_after_plan_message(rows),
-        "result": {row["name"]: row for row in rows},
+        "result": {row["name"]: _with_true_status(row, plans.get(row["name"], {})) for row in rows},
         "window": {
             **_window_summary(seen, rows, refusal),
             "notes": _skipped_masters_notes(options, masters, unhealthy),
             "changed": not is_dry_run and _has_changes([*plans.values(), *rows]),
         },
     }
+
+
+def _with_true_status(row: Result, plan: Result) -> dict[str, Any]:
+    """A plan may hold nodes too, and its task is told not to fail."""
+    return {**row, "failed": bool(row.get("error") or row.get("failed")), "changed": _has_changes([row, plan])}
 
 
 def _unhealthy_masters(masters: Result) -> list[str]:
@@ -108,7 +113,8 @@ def _window_summary(seen: Result, rows: Sequence[Result], refusal: str) -> dict[
     ``seen`` has the role's options and task results, and ``rows`` the module's result for each master. ``refusal`` says
     why the role did not start, or is empty.
     """
-    is_job = bool(seen.get("is_job"))
+    # The plan of the workflow is followed by its approval, not by another launch.
+    is_job = bool(seen.get("is_job")) and not seen["options"].get("plan_only")
     return {
         "results": [{**row, **_remedy_of(row, is_job), "notes": _notes_with_unreachable_nodes(row)} for row in rows],
         "failure": refusal or _failure_message(seen, rows),

@@ -89,10 +89,14 @@ class Verdict:
 
     window: Window
     outcome: str
-    headline: str
+    sentences: tuple[str, ...]
     earlier: tuple[Move, ...]
     own: tuple[Move, ...]
     failback: str = ""
+
+    @property
+    def headline(self) -> str:
+        return " ".join(self.sentences)
 
     @property
     def moves(self) -> tuple[Move, ...]:
@@ -226,7 +230,7 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
         window.postscript,
         *(f"Note: {note.removesuffix('.')}." for note in window.notes),
     )
-    return Verdict(window, _outcome(own, window), " ".join(filter(None, sentences)), tuple(earlier), tuple(own))
+    return Verdict(window, _outcome(own, window), tuple(filter(None, sentences)), tuple(earlier), tuple(own))
 
 
 def _outcome(moves: Sequence[Move], window: Window) -> str:
@@ -327,8 +331,10 @@ def verdict_lines(verdict: Verdict, with_masters: bool = True) -> list[str]:
     failure = verdict.window.failure
     shown = [it for it in by_cause(shown) if not (it.is_plain_refusal and failure_texts([it])[0] in failure)]
     rows = [line for move in shown for line in master_lines(replace(move, planned_master=move.destination))]
-    headline = verdict.headline.replace(_reason(verdict.window), "").strip() if failure else verdict.headline
-    return [*rows, *filter(None, [headline]), *(labelled("note", note) for note in shared_notes(verdict.moves))]
+    # A rolling maintenance has too many facts for one line.
+    facts = verdict.sentences if verdict.window.hosts else [verdict.headline]
+    facts = [it.replace(_reason(verdict.window), "").strip() if failure else it for it in facts]
+    return [*rows, *filter(None, facts), *(labelled("note", note) for note in shared_notes(verdict.moves))]
 
 
 def failed_outcome(verdict: Verdict, description: Result) -> str:

@@ -21,10 +21,16 @@ ask_others() {
     done
 }
 
+# A unit that is not enabled itself may still be wanted by one that is, or be started by a timer or a socket.
+starts_at_boot() {
+    case $(property UnitFileState) in '' | enabled | alias) return 0 ;; enabled-runtime | transient) return 1 ;; esac
+    [ -n "$(property TriggeredBy)" ] || systemctl list-dependencies --reverse --all --plain -- "$1" | grep -q '^ *multi-user\.target$'
+}
+
 # Like Ansible's module service, it accepts a unit of systemd or an init script. A masked unit cannot be restarted,
 # and neither can the init script of a removed package, which is no longer executable.
 ask_service() {
-    unit=$(systemctl show -p Id,LoadState,ActiveState,SubState,UnitFileState,MainPID -- "$1" 2>/dev/null)
+    unit=$(systemctl show -p Id,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,TriggeredBy,MainPID -- "$1" 2>/dev/null)
     case $(property LoadState) in
         '') [ -x "/etc/init.d/${1%.service}" ] || [ -e "/etc/init/$1.conf" ] || [ -e "/etc/service/$1" ] || return ;;
         masked) echo "systemd yes" && return ;;
@@ -36,7 +42,8 @@ ask_service() {
     echo "unit $1 $id"
     [ -z "$id" ] || ask_others "$1" "$id"
     case $(property ActiveState)/$(property SubState) in inactive/* | failed/* | */auto-restart*) echo "stopped $1" ;; esac
-    case $(property UnitFileState) in disabled | transient) echo "disabled $1" ;; esac
+    starts_at_boot "$1" || echo "disabled $1 $(property UnitFileState)"
+    [ "$(property NeedDaemonReload)" != yes ] || echo "changed $1"
     main=$(property MainPID)
     is_server "$main" || return
     echo "server $1"
@@ -66,6 +73,7 @@ ask_servers() {
     for pid in $1; do
         is_server "$pid" || continue
         name=$(sed -n 's|^[0-9]*:\(name=systemd\)\{0,1\}:.*/\([^/]*\)\.service\(/.*\)\{0,1\}$|\2|p' "/proc/$pid/cgroup" | head -n 1)
+        if [ -z "$name" ] && grep -qs '/init\.scope$' /proc/1/cgroup; then echo "by_hand $pid"; fi
         [ -n "$name" ] && [ "$(systemctl show -p LoadState -- "$name.service" 2>/dev/null)" = LoadState=loaded ] || continue
         echo "within $pid $name"
         ask_service "$name"

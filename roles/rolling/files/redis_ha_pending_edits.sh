@@ -147,6 +147,7 @@ put_back() {
         if grep -aq "^$LENT" "$new"; then sed -i "/^$LENT/{N;/\\nREPLICAOF /d;}" "$new"; fi
         if [ -n "$master" ]; then write_role; fi
         if ! cmp -s "$new" "$file"; then sync "$new"; mv -f "$new" "$file"; echo "written $file"; fi
+        if grep -aq "^$LENT" "$file"; then echo "lent $file"; fi
         rm -f "$copy" "$new"
     fi
     [ -e "$earlier" ] || return 0

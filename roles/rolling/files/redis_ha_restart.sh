@@ -39,7 +39,7 @@ finish() {
 }
 
 # A start joins a restart that is under way.
-action=$1 unit=$2 seen_pid=$3
+action=$1 unit=$2 restarted=$2 seen_pid=$3
 shift 3
 pid=$(property MainPID)
 if [ "$action" = aof ]; then
@@ -65,4 +65,7 @@ for unit; do
     if [ "$action" = restart ] && is_stopping_server; then kill -TERM "$pid"; fi
     finish start
 done
+# systemctl also succeeds if a condition has kept it from starting the unit.
+unit=$restarted
+if [ "$(property ConditionResult)" = no ]; then echo "failed its start was skipped" && exit; fi
 echo "done"

@@ -67,6 +67,7 @@
         move_back_max_parallel: "{{ __rolling_options.max_parallel }}"
         move_back_not_after: "{{ __rolling_options.not_after }}"
         move_back_history_file: "{{ __rolling_options.history_file }}"
+        __move_back_is_failback: true
         move_back_confirm: false
         move_back_report: false
         # BEGIN generated: move back variables. Edit plugins/module_utils/_model/move_options.py, and run make generate.

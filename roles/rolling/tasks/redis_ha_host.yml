@@ -90,6 +90,10 @@
       become: false
       register: __rolling_visit
 
+    - name: Find out why a server is late
+      ansible.builtin.include_tasks: redis_ha_late.yml
+      when: __rolling_visit.is_late
+
     - name: Go on to rolling_after_tasks
       ansible.builtin.include_tasks: redis_ha_hook.yml
       vars:
@@ -131,6 +135,14 @@
       ansible.builtin.import_tasks: redis_ha_edits.yml
       vars:
         __rolling_action: put_back
+
+    - name: Ask the host about any server that has not come back
+      redis_ha.sentinel.rolling_steps:
+        steps: [explain]
+      become: true
+      register: __rolling_why
+      ignore_errors: true
+      ignore_unreachable: true
 
     - name: Record where the run has stopped
       redis_ha.sentinel.rolling_steps:

@@ -10,5 +10,5 @@
 
 - name: Stop at this host
   ansible.builtin.fail:
-    msg: "{{ inventory_hostname }}: {{ __rolling_task_failures[__rolling_stage] }}"
+    msg: A task has failed on {{ inventory_hostname }}. The last message of the run says why.
   when: __rolling_stage != 'failure'

@@ -57,6 +57,7 @@ class Files:
     copied: tuple[str, ...]
     read_only: tuple[str, ...]
     lendable: tuple[str, ...]
+    lent: tuple[str, ...]
     roleless: tuple[str, ...]
     unreachable: tuple[str, ...]
     can_save: tuple[str, ...]
@@ -95,7 +96,9 @@ class Answer:
 
     @property
     def failure(self) -> str:
-        said = [line for line in f"{self.stdout}\n{self.stderr}".splitlines() if not line.startswith("written ")]
+        said = [
+            line for line in f"{self.stdout}\n{self.stderr}".splitlines() if not line.startswith(("written ", "lent "))
+        ]
         return "" if self.rc == 0 else " ".join(" ".join(said).split()) or self.msg.strip() or NOT_KNOWN_WHY
 
 
@@ -157,8 +160,6 @@ def _without_role(answer: Answer) -> list[str]:
 def _findings(answer: Answer, maintained: Sequence[str]) -> Iterator[str]:
     read_only = answer.files.read_only
     kept = answer.checksums
-    if writable := [file for file in kept if file not in read_only]:
-        yield f"keeps any pending edits of {', '.join(writable)}"
     restarted = read_only if answer.item.host in maintained else ()
     if lent := [file for file in restarted if file in answer.files.lendable]:
         yield f"the server may not replace {', '.join(lent)}, so the run writes its role there until the host is done"

@@ -53,6 +53,7 @@ class Sentinel:
     host: str
     is_reachable: bool
     process: Process
+    config_file: str = ""
 
 
 @dataclass(frozen=True)
@@ -175,7 +176,7 @@ def _group(name: str, view: MasterView, machines: Machines) -> MasterGroup:
 
 def _sentinel(row: SentinelRow, host: str) -> Sentinel:
     process = Process(row.process_id, row.process_run_id, row.version, row.build_id)
-    return Sentinel(row.address, host, not row.error, process)
+    return Sentinel(row.address, host, not row.error, process, row.config_file)
 
 
 def _node(row: NodeRow, host: str, may_be_on: tuple[str, ...]) -> Node:

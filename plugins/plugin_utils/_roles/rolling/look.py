@@ -27,6 +27,9 @@ class Facts:
     Attributes:
         user: The user who ran it, unless that is root.
         service: The services that exist. ``unit`` has the real name of each, and ``main`` the PID of its main process.
+        disabled: A service that nothing starts at boot -> the state of its unit file, such as ``static``.
+        changed: The services whose unit files have changed since systemd read them.
+        by_hand: The PIDs of the servers that run in no unit, although the host has systemd.
         server: The services whose main process is a server. ``replaced`` has those whose program has been deleted,
             and ``outdated`` also those with a deleted library.
         other: A service -> the PID of a server in it that is none of those that were asked for.
@@ -44,7 +47,9 @@ class Facts:
     unit: Mapping[str, str]
     main: Mapping[str, str]
     stopped: tuple[str, ...]
-    disabled: tuple[str, ...]
+    disabled: Mapping[str, str]
+    changed: tuple[str, ...]
+    by_hand: tuple[str, ...]
     server: tuple[str, ...]
     replaced: tuple[str, ...]
     outdated: tuple[str, ...]
@@ -77,6 +82,7 @@ class Server:
     is_sentinel: bool
     unit: str
     package: str
+    config_file: str
 
     @property
     def port(self) -> str:
@@ -100,6 +106,7 @@ class Look:
         unmatched_pids: The PIDs of the Sentinels that match no inventory host. One may use a second address of this host.
         checksum: Changes when the user changes what the maintenance does: the packages, or the task file.
         has_before_tasks: Whether the user's tasks run first. They may open the way to the host, or install something.
+        is_job: Whether AWX runs the playbook.
         refusals: Cause and remedy for each variable and task file on which the run is sure to fail.
         doubts: Those for their other faults.
         stdout: What redis_ha_look.sh has printed.
@@ -116,6 +123,7 @@ class Look:
     checksum: str
     has_before_tasks: bool
     is_local: bool
+    is_job: bool
     refusals: tuple[str, ...]
     doubts: tuple[str, ...]
     stdout: str
@@ -219,6 +227,11 @@ def services_now(planned: Look, look: Look) -> list[str]:
     return [*services, *sorted(more if look.maintenance == "upgrade" else ())]
 
 
+def needs_reload(look: Look, services: Iterable[str]) -> bool:
+    """Return whether systemd would restart one of these services with the old content of its unit files."""
+    return not set(map(look.unit_of, look.facts.changed)).isdisjoint(map(look.unit_of, services))
+
+
 def restarted_since(before: Look, look: Look) -> list[str]:
     """Return the services whose server a package or needrestart has restarted between two looks."""
     return [
@@ -255,3 +268,9 @@ def disabled_units(look: Look) -> list[str]:
     usual = (look.unit_of(name) for name in USUAL_SERVICES if name in look.running)
     disabled = set(map(look.unit_of, look.facts.disabled)) if look.maintenance == "reboot" else ()
     return [unit for unit in dict.fromkeys([*units, *usual]) if unit in disabled]
+
+
+def servers_started_by_hand(look: Look) -> list[Server]:
+    """Return the servers that run in no unit, unless the usual unit is there to start them at boot."""
+    usual = set(look.facts.stopped) - set(look.facts.disabled)
+    return [it for it in look.servers if str(it.pid) in look.facts.by_hand and it.default_service not in usual]

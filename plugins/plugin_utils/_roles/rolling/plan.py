@@ -76,6 +76,7 @@ class PlanInput:
         sentinels: The Sentinels as the operator has named them.
         looks: What each host to maintain has shown.
         state: The text of the state file.
+        job_folders: The folders that AWX deletes with the job; none outside AWX.
         failure: Why the Sentinels could not be queried; empty if they could.
         health: The pre-check of each master.
         answers: The results of inspecting each node's redis.conf with redis_ha_pending_edits.sh.
@@ -103,6 +104,7 @@ class PlanInput:
     state_path: str
     has_state_file: bool
     lacks_state_folder: bool
+    job_folders: tuple[str, ...]
     looks: Mapping[str, Look]
     masters: Mapping[str, MasterView]
     failure: str
@@ -150,6 +152,11 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         return {**nothing, "refusal": _refusal(obstacles)}
     if inputs.lacks_state_folder:
         doubts.append(f"A real run cannot write the state file {inputs.state_path}. Create its folder.")
+    if any(inputs.state_path.startswith(f"{it.rstrip('/')}/") for it in inputs.job_folders):
+        doubts.append(
+            f"AWX may delete the state file {inputs.state_path} with this job, and then a stopped run cannot resume. Set "
+            "rolling_state_file to a path that is exposed to isolated jobs (docs/guides/awx.md#keep-reports-and-state)."
+        )
     sentinels = sorted({sentinel.address for group in groups for sentinel in group.sentinels})
     in_turn = [host for batch in order for host in batch]
     own = [host for host in wanted if inputs.looks.get(host, inputs).maintenance not in READY_MADE]
@@ -262,7 +269,8 @@ def _servers(groups: Sequence[MasterGroup], hosts: Sequence[str], record: Record
     found: dict[str, list[dict[str, Any]]] = {host: [] for host in hosts}
     for it in servers_on(groups, hosts):
         earlier = (record.units.get(it.address, ""), record.owners.get(it.address, ""))
-        server = Server(it.address, it.process.pid, isinstance(it, Sentinel), *earlier)
+        file = it.config_file or record.config_files.get(it.address, "")
+        server = Server(it.address, it.process.pid, isinstance(it, Sentinel), *earlier, file)
         found[it.host].append(asdict(server))
     return found
 

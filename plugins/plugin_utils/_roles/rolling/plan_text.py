@@ -14,7 +14,7 @@ from ....module_utils._model.abridged import abridged, grouped
 from ..task_files import READY_MADE
 from . import packages
 from .groups import MasterGroup
-from .look import Look, services_to_restart
+from .look import Look, needs_reload, services_to_restart
 from .state_file import Record
 
 _FAILBACK = "In the end, each master moves back to where it was."
@@ -70,6 +70,7 @@ def _work(look: Look) -> tuple[str, ...]:
         f"runs the tasks in {look.maintenance}" if look.maintenance not in ("", *READY_MADE) else "",
         "reboots the host" if look.maintenance == "reboot" else "",
         packages.planned(look),
+        "reloads systemd" if needs_reload(look, services) else "",
         f"restarts {', '.join(services)}" if services else "",
     )
     return tuple(filter(None, parts))

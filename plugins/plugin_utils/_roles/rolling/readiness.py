@@ -17,7 +17,16 @@ from ..._common.text import clean
 from ..._records.health import MasterView
 from ..task_files import READY_MADE
 from .groups import MasterGroup, Node, Sentinel
-from .look import Fault, Look, Server, disabled_units, missing_services, servers_left_running, services_to_restart
+from .look import (
+    Fault,
+    Look,
+    Server,
+    disabled_units,
+    missing_services,
+    servers_left_running,
+    servers_started_by_hand,
+    services_to_restart,
+)
 from .packages import installs, servers_without_package
 
 
@@ -69,7 +78,8 @@ def _access_finding(look: Look) -> Finding:
         remedy = "Restore the access, or leave the host out of rolling_hosts."
         return Finding(f"{needs}, but Ansible cannot log in ({why}). {remedy}", is_sure)
     if look.fault == Fault.BECOME:
-        remedy = "Check sudo, or add --ask-become-pass."
+        password = "correct the password in the machine credential" if look.is_job else "add --ask-become-pass"
+        remedy = f"Check sudo, or {password}."
         return Finding(f"{needs}, but a command with become has failed ({why}). {remedy}", is_sure)
     remedy = " Install Python, or correct ansible_python_interpreter." * (look.fault == Fault.PYTHON)
     return Finding(f"{needs}, but a module has failed there ({why}).{remedy}")
@@ -112,8 +122,14 @@ def _lacks(look: Look) -> Iterator[Finding]:
     if look.maintenance == "reboot" and look.is_local:
         yield Finding("reboot fails, because the connection is local. Log in by SSH, or use your own tasks.")
     if disabled := disabled_units(look):
+        # A unit without an [Install] section cannot be enabled.
+        is_static = any(look.facts.disabled.get(unit) == "static" for unit in disabled)
+        command = f"systemctl {'add-wants multi-user.target' if is_static else 'enable'} {' '.join(disabled)}"
+        yield Finding(f"{' and '.join(disabled)} may not start after the reboot. First run: {command}.")
+    if look.maintenance == "reboot" and (servers := servers_started_by_hand(look)):
+        names = " and ".join(server.name for server in servers)
         yield Finding(
-            f"{' and '.join(disabled)} may not start after the reboot. First run: systemctl enable {' '.join(disabled)}."
+            f"{names} may not start after the reboot, because no unit runs it. First give it an enabled unit."
         )
 
 

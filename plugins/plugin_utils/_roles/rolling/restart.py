@@ -83,7 +83,8 @@ def restart_unit(
             return f"{standing} rolling_timeout has passed, but systemd goes on with the restart. Wait for that, or raise the limit"
         show(f"{waited_s:7.1f} s  waiting: {standing}")
         seen = parse_lines(Standing, call("wait"))
-    return "" if seen.done else f"{seen.unit or unit} could not be restarted: {seen.failed}"
+    # The run reads the journal itself.
+    return "" if seen.done else f"{seen.unit or unit} could not be restarted: {seen.failed.partition(' See ')[0]}"
 
 
 def _describe(unit: str, seen: Standing) -> str:

@@ -79,7 +79,7 @@ class Record:
         checksums: The checksums of the nodes' config files, or of each host's maintenance, at the last plan.
         servers: Whether each server on the hosts that were begun has been restarted, and its versions.
         units: Address of a server -> its own unit of systemd. A server that is stopped no longer shows that.
-        owners: Address of a server -> the package of its program.
+        owners: Address of a server -> the package of its program. ``config_files`` has its file.
         packages: Host -> the version of each package before the upgrade. ``installed`` has those after it.
         saving: Address of a node -> which of ``appendonly``, ``save`` and a writable ``dir`` it had before its maintenance.
         has_unsure_roles: Whether a node may have restarted as a second master without the run seeing it.
@@ -105,6 +105,7 @@ class Record:
     servers: tuple[Outcome, ...] = ()
     units: Mapping[str, str] = field(default_factory=dict)
     owners: Mapping[str, str] = field(default_factory=dict)
+    config_files: Mapping[str, str] = field(default_factory=dict)
     packages: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     installed: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     saving: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
@@ -313,6 +314,7 @@ def with_looks(record: Record, looks: Mapping[str, Look]) -> Record:
         record,
         units={**record.units, **{it.address: unit for look, it in servers if (unit := look.own_unit(it))}},
         owners={**record.owners, **{it.address: name for look, it in servers if (name := look.package_of(it))}},
+        config_files={**record.config_files, **{it.address: it.config_file for _look, it in servers if it.config_file}},
         packages={**record.packages, **{host: it for host, it in versions.items() if it}},
     )
 

@@ -34,9 +34,12 @@ from .plan import failed_checks, too_late
 from .restart import Restart
 from .saving import lost_saving, other_settings, read_saving
 from .state_file import Record, explain, finish, read_record
+from .why import Why
 
 REPORT_INTERVAL_S = 10.0
 """How often a wait repeats its progress line."""
+ASK_HOST_AFTER_S = 20.0
+"""How long a wait may see no progress before the hosts are asked why."""
 ALWAYS = ("copy_to_finish", "finish", "put_back", "prove")
 """The steps that also run after a failure. For example, a switchover that is left half done keeps blocking writes."""
 STAGES = {
@@ -75,6 +78,10 @@ class Progress:
         copied: The nodes whose redis.conf is still to be restored.
         watcher: What finds the watcher of the nodes again.
         doubts: The nodes that may have lost writes at their restart, by the key under which the visit records them.
+        down_since_s: When the maintenance began, in Unix time; 0 before that, and once the servers are back.
+        late_s: How long the first part of the wait has lasted in vain. ``silent`` has the servers that did not answer.
+        is_cordoned: Whether the hosts have a cordon of this maintenance.
+        lent: The files that have a role of ours in them, as ``HOST:FILE``.
     """
 
     batch: Batch
@@ -86,6 +93,11 @@ class Progress:
     copied: tuple[Node, ...] = ()
     watcher: Result = field(default_factory=dict)
     doubts: Result = field(default_factory=dict)
+    down_since_s: float = 0.0
+    late_s: float = 0.0
+    silent: tuple[str, ...] = ()
+    is_cordoned: bool = False
+    lent: tuple[str, ...] = ()
 
 
 @dataclass
@@ -103,6 +115,7 @@ class Steps:
         show: Prints lines.
         now: The time in UTC.
         restarts: What the restart of the services has told, by host.
+        whys: What each host has last shown about its servers that are not back.
         shown_moves: The switchovers whose results a drain has printed so far.
         answers: The results of the calls that the last task has asked for.
     """
@@ -115,6 +128,7 @@ class Steps:
     show: Callable[[list[str]], None]
     now: Callable[[], str]
     restarts: Mapping[str, Restart] = field(default_factory=dict)
+    whys: Sequence[Why] = ()
     shown_moves: list[Move] = field(default_factory=list)
     answers: Sequence[Answer] = ()
 
@@ -169,6 +183,7 @@ class Steps:
         if self.plan.moves:
             self._make_plan(topology, self._check_health([move.name for move in self.plan.moves], "before"))
         record = self.record
+        self.progress.is_cordoned = self.plan.has_cordon and self._owns_cordon()
         lines = [f"{', '.join(self.batch.hosts)}: {len(record.done)} of {len(record.hosts)} hosts are done"]
         for move in self.plan.moves:
             lines.append(f"  {move.name} leaves {' for '.join(filter(None, (move.old_master, move.planned_master)))}")
@@ -234,24 +249,50 @@ class Steps:
             self._stop_if("watch", parse(TaskResult, started).failure(final_key="settled"))
             self._stop_if("watch", watch.refusal(started))
             self.progress.watcher = {"nodes": asked["nodes"], "file": started.get("watcher_file", "")}
+        self.progress.down_since_s = time.time()
 
     def step_verify(self) -> None:
-        """Wait until every server is back and in sync, then post-check each master with a node on the hosts."""
+        """Wait until every server is back and in sync, then post-check each master with a node on the hosts.
+
+        If the wait sees no progress for ``ASK_HOST_AFTER_S``, the role asks the hosts why, and ``verify_again`` goes on.
+        """
+        self.show(self._boot_advice())
+        wait = self._wait(self.options["timeout"], min(ASK_HOST_AFTER_S, self.options["stall_timeout"]))
+        if wait.get("error") == "servers_stalled" and self.options["stall_timeout"] > ASK_HOST_AFTER_S:
+            self.progress.late_s = wait["waited_ms"] / 1000
+            self.progress.silent = tuple(row["server"] for row in wait["missing"] if row["silent"])
+        else:
+            self._judge(wait)
+
+    def step_verify_again(self) -> None:
+        """Go on with ``verify``, unless systemd has given up on a server that does not answer."""
+        if lost := [it for why in self.whys for it in why.given_up if it in self.progress.silent]:
+            self._stop_if("wait", f"systemd has given up on {', '.join(lost)}")
+        left_s = max(1.0, self.options["timeout"] - self.progress.late_s)
+        self._judge(self._wait(left_s, max(1.0, self.options["stall_timeout"] - ASK_HOST_AFTER_S)))
+
+    def _boot_advice(self) -> list[str]:
         # After a mere start, a unit that is not enabled would fail again at the next reboot.
-        advice = [
+        return [
             f"If a server does not come back on {host}, run there: systemctl enable --now {' '.join(units)}."
             for host in self.batch.hosts
             if (units := self.batch.disabled.get(host))
         ]
-        self.show(advice)
-        limits = self._role_options("rewrite_config", "max_lag_bytes", "timeout", "stall_timeout", "poll_interval")
+
+    def _wait(self, timeout_s: float, stall_timeout_s: float) -> Result:
+        limits = {"timeout": timeout_s, "stall_timeout": stall_timeout_s}
+        limits |= self._role_options("rewrite_config", "max_lag_bytes", "poll_interval")
         awaited = {"expected": self.plan.expected, "demote": True, "_watch": dict(self.progress.watcher)}
         wait = self.run_module("wait_for_servers", {**limits, **awaited})
+        self.progress.doubts = {**self.progress.doubts, **watch.doubts(wait)}
+        return wait
+
+    def _judge(self, wait: Result) -> None:
         self.show(watch.lines(wait))
-        self.progress.doubts = watch.doubts(wait)
         self._note_failure("maintenance", watch.lost_masters(self.progress.doubts.get("lost_masters", ())))
         unsettled = parse(TaskResult, wait).failure(final_key="settled")
-        self._stop_if("wait", unsettled and " ".join([unsettled, *advice]))
+        self._stop_if("wait", unsettled and " ".join([unsettled, *self._boot_advice()]))
+        self.progress.down_since_s = 0.0
         if self.options["postcheck"]:
             health = self._check_health(self.plan.touched, "after")
             failed = (f"{it.item}: {text}" for it in health for text in failed_checks(it, self.batch.waivers))
@@ -329,6 +370,8 @@ class Steps:
     def receive(self, results: Iterable[Result]) -> None:
         """Take the ``results`` of the calls. Raise ``StopError`` if a backup or restore of redis.conf has failed."""
         self.progress.calls, self.answers = (), [parse(Answer, result) for result in results]
+        if restored := [it for it in self.answers if it.item.action in ("put_back", "set_role")]:
+            self.progress.lent = tuple(f"{it.item.host}:{file}" for it in restored for file in it.files.lent)
         self._stop_if("edits", failures(self.answers))
 
     def with_shown_move(self, row: Result) -> dict[str, Any]:
@@ -358,11 +401,33 @@ class Steps:
             # If this fails too, the error to report is still the one that came before.
             self.store(record.as_result())
             message = (
-                f"Stopped at {', '.join(self.batch.hosts)}, {STAGES[stage]}: {self.progress.failure.rstrip('.')}. "
+                f"Stopped at {', '.join(self.batch.hosts)}, {STAGES[stage]}: {self._cause()}"
                 f"Done: {', '.join(record.done) or 'none'}. Left: {', '.join(left)}. "
                 f"{'Rerun in the next window' if stage == 'late' else 'Fix the error and rerun'} to resume at this host."
+                f"{self._left_behind()}"
             )
         return {"state": record.as_result(), "done": list(record.done), "left": left, "stage": stage, "msg": message}
+
+    def _cause(self) -> str:
+        """Say why the run has stopped. What the hosts have shown comes before what the wait could only guess."""
+        causes = [f"{cause}\n" for why in self.whys for cause in why.causes]
+        is_explained = self.progress.stage == "wait" and any(why.down for why in self.whys)
+        return "".join(
+            [
+                *causes,
+                *(
+                    [f"{it} " for it in self._boot_advice()]
+                    if is_explained
+                    else [f"{self.progress.failure.rstrip('.')}. "]
+                ),
+            ]
+        )
+
+    def _left_behind(self) -> str:
+        # A stop for a harmed replica has told of its cordon already.
+        left = ["its cordon"] * (self.progress.is_cordoned and self.progress.stage != "takeover")
+        left += [f"two lines with the node's role at the end of {file}" for file in self.progress.lent]
+        return f" The run has left {' and '.join(left)}, which resuming removes." if left else ""
 
     def _note_failure(self, stage: str, failure: str) -> None:
         """Keep the first ``failure`` that is not empty. The next step stops for it, unless it is in ``ALWAYS``."""
@@ -487,7 +552,9 @@ class Steps:
         """Set or lift the cordon of the hosts, and return why that has failed; empty if it has not."""
         arguments = {"hosts": list(self.plan.leave), "state": state, **self._role_options("rewrite_config"), **more}
         result = self.run_module("cordon", arguments) if self.plan.leave else {}
-        return parse(TaskResult, result).failure(final_key="nodes")
+        failure = parse(TaskResult, result).failure(final_key="nodes")
+        self.progress.is_cordoned = self.progress.is_cordoned if failure else bool(result) and state == "present"
+        return failure
 
     def _check_health(self, names: Sequence[str], phase: str, patience_s: float = 3) -> list[Health]:
         """Run the checks of health_check for all these masters in one run of a module."""

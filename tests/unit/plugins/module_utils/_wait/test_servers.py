@@ -226,15 +226,18 @@ def test_wait_continues_until_settled_stalled_or_timed_out() -> None:
     assert deadline.assess(100.0, look(""))[0] == Verdict.SETTLED
 
 
-def test_progress_is_logged_on_change_and_at_report_interval() -> None:
+def test_progress_is_logged_on_change_and_is_otherwise_a_short_sign_of_life() -> None:
     deadline = ServersWait(100.0, 100.0, report_interval_s=10.0)
     lines = [
         "".join(deadline.assess(at_s, look(text))[1])
-        for at_s, text in ((0, "down"), (1, "down"), (2, "loads"), (12, "loads"), (13, ""))
+        for at_s, text in ((0, "down"), (1, "down"), (2, "loads 1 %"), (4, "loads 2 %"), (12, "loads 9 %"), (13, ""))
     ]
-    assert [bool(line) for line in lines] == [True, False, True, True, True]
+    assert [bool(line) for line in lines] == [True, False, True, False, True, True]
+    stuck = ServersWait(100.0, 100.0)
+    told = [line for at_s in range(40) for line in stuck.assess(at_s, look(f"has been silent for {at_s} s"))[1]]
+    assert told[1:] == [f"   30.0 s  still waiting for {S}"]
     assert lines[0].strip() == f"0.0 s  waiting: {NAME}: {S} down"
-    assert lines[4].strip() == "13.0 s  everything is back"
+    assert lines[5].strip() == "13.0 s  everything is back"
 
 
 def test_failed_wait_lists_first_three_findings_and_counts_the_rest() -> None:

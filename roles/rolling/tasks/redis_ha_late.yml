@@ -1,0 +1,20 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+# The wait has seen no progress for a while. A server that is down cannot say why, but its host can.
+- name: Ask the host about the servers that are late
+  redis_ha.sentinel.rolling_steps:
+    steps: [await_start]
+  become: true
+  register: __rolling_why
+  ignore_errors: true
+  ignore_unreachable: true
+
+- name: Go on waiting, unless systemd has given up, and run the post-check
+  redis_ha.sentinel.rolling_steps:
+    steps: [verify_again]
+  throttle: 1
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+  become: false
+  register: __rolling_visit
