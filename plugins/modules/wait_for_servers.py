@@ -171,6 +171,7 @@ from ..module_utils._wait.servers import (
     Expected,
     Missing,
     everything,
+    lasting_disagreement,
     missing,
     no_sentinel,
     progress_token,
@@ -228,6 +229,8 @@ def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
         rows += missing(snapshot, awaited, module.params["max_lag_bytes"])
         samples.update(with_login_errors(pool, snapshot.master_address, attempts(snapshot, awaited.nodes)))
     watched = end_watch(pool, snapshots, module.params["rewrite_config"], not rows, **watch) if watch else {}
+    for snapshot in snapshots.values() if watch else ():
+        watched = {**lasting_disagreement(snapshot), **watched}
     strays = [
         (name, node, master)
         for name, servers in expected.items()

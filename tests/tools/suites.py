@@ -53,6 +53,7 @@ SCRIPTS = (
     ".ci/run",
     "molecule/failover/files/state.sh",
     "molecule/site/files/service.sh",
+    "roles/rolling/files/redis_ha_containers.sh",
     "roles/rolling/files/redis_ha_look.sh",
     "roles/rolling/files/redis_ha_pending_edits.sh",
     "roles/rolling/files/redis_ha_restart.sh",

@@ -262,7 +262,10 @@ def _why_they_disagree(snapshot: Snapshot, opinions: set[tuple[Address | None, i
         )
     if len({epoch for _address, epoch in opinions}) == 1:
         if (master := _unresolved_master(snapshot)) is not None:
-            return f"{master} is the master. If a Sentinel reports another one, {unresolved(snapshot.master_name, master)}."
+            return (
+                f"{master} is the master. If a Sentinel reports another one, check first whether a start script has "
+                f"put that address back into its file. If not, {unresolved(snapshot.master_name, master)}."
+            )
         return (
             "Sentinels that disagree within one epoch never converge: perhaps they were set up with different"
             " masters, or two failovers began at once. Find out, with topology_info, which of these nodes is the"

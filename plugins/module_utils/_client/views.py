@@ -133,6 +133,7 @@ def ask_sentinel(
         pid=int(info.get("process_id", 0)) or None,
         build_id=info.get("redis_build_id", ""),
         config_file=info.get("config_file", ""),
+        uptime_s=int(info["uptime_in_seconds"]) if "uptime_in_seconds" in info else None,
         tilt=info.get("sentinel_tilt", "0") != "0",
         tilt_total=int(info.get("sentinel_total_tilt", -1)),
         masters=_masters(client) if other_masters and 1 < master_count(info) <= MAX_MASTERS_LISTED else (),

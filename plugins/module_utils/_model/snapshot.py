@@ -58,6 +58,7 @@ class SentinelView:
     pid: int | None = None
     build_id: str = ""
     config_file: str = ""
+    uptime_s: int | None = field(default=None, compare=False)
     tilt: bool = False
     tilt_total: int = -1
     master: MasterEntry | None = None

@@ -19,9 +19,10 @@ from .._model.abridged import abridged
 from .._model.address import Address
 from .._model.condition import Condition
 from .._model.errors import ErrorKind, LinkError
-from .._model.replies import MasterEntry
+from .._model.replies import MasterEntry, PeerEntry
 from .._model.snapshot import SentinelView, Snapshot, once_per_snapshot
 from .._state.access import STALLED_SENTINEL
+from .._state.next_commands import how_to_repoint
 from .._state.node_remedies import node_remedy
 from .._state.node_state import CALLED_DOWN, node_state
 from .._state.node_state import SILENT as SILENT_NODE
@@ -162,7 +163,7 @@ def _sentinel_link_problem(
 def _unseen_by(snapshot: Snapshot, view: SentinelView, expected: Expected) -> list[Address]:
     """Return the expected servers that a Sentinel does not list, or does not see up."""
     up = [entry.address for entry in view.replicas if entry.is_linked]
-    others = [entry.address for entry in view.peers if not entry.down]
+    others = [entry.address for entry in view.peers if not entry.down and _is_current(snapshot, entry)]
     others += [asked for asked, announced in _announced(snapshot).items() if _among(snapshot, announced, others)]
     others += [view.address, _announced(snapshot)[view.address]]
     # No Sentinel ever lists a replica with ``replica-announced no``.
@@ -171,6 +172,45 @@ def _unseen_by(snapshot: Snapshot, view: SentinelView, expected: Expected) -> li
     return [address for address in replicas if not _among(snapshot, address, up)] + [
         address for address in expected.sentinels if not _among(snapshot, address, others)
     ]
+
+
+def _is_current(snapshot: Snapshot, entry: PeerEntry) -> bool:
+    """Return whether a peer's entry is about the Sentinel that now runs there. One whose file was reset has a new id.
+
+    Redis 6.0 does not tell its id, so there the entry must have had a hello since that Sentinel started.
+    """
+    view = next((it for it in snapshot.sentinels if it.reachable and snapshot.same(it.address, entry.address)), None)
+    if view is not None and view.run_id:
+        return entry.run_id == view.run_id
+    return view is None or view.uptime_s is None or entry.last_hello_ms <= 1000 * view.uptime_s
+
+
+def lasting_disagreement(snapshot: Snapshot) -> dict[str, Any]:
+    """Return a failed result if some Sentinels report another node than the only master, and always will.
+
+    A Sentinel changes its mind only for a higher epoch.
+    """
+    views, masters = snapshot.monitoring_sentinels, [node.address for node in snapshot.nodes if node.is_master]
+    entries = [view.master for view in views if view.master]
+    if (
+        len(masters) != 1
+        or len({it.config_epoch for it in entries}) != 1
+        or any(it.failover_in_progress for it in entries)
+    ):
+        return {}
+    replicas = [node.address for node in snapshot.nodes if node.role and not node.is_master]
+    wrong = [view for view in views if view.current and _among(snapshot, view.current, replicas)]
+    if len(wrong) in (0, len(views)):
+        return {}
+    told = (f"Sentinel {it.address} reports {it.current}, from its file {it.config_file}" for it in wrong)
+    remedy = (
+        "If a start script or a template puts that address there, change it to keep the file. Then, for each such Sentinel, "
+        f"{how_to_repoint(snapshot.master_name, snapshot.for_other_hosts(masters[0]))}."
+    )
+    cause = (
+        f"{'; '.join(told)}. The master is {masters[0]}, but Sentinels that disagree within one epoch never converge."
+    )
+    return {"failed": True, "error": "sentinels_disagree", "msg": f"{cause} {remedy}", "remedy": remedy}
 
 
 @once_per_snapshot

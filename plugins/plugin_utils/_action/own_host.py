@@ -32,6 +32,7 @@ from .._guard.variables import Variables
 from .._records.parser import parse, parse_lines
 from .._roles import task_files
 from .._roles.rolling import packages, why
+from .._roles.rolling.containers import in_words, is_container
 from .._roles.rolling.look import (
     DEFAULT_SERVICES,
     Facts,
@@ -84,7 +85,7 @@ class OwnHostAction(WindowAction):
         seen = self._look_again()
         look = parse(Look, seen)
         if unowned := not look.msg and packages.servers_without_package(look):
-            return {"failed": True, "msg": no_package_message(unowned)}
+            return {"failed": True, "msg": no_package_message(look, unowned)}
         if failure := _failure(look) or self._refresh_lists():
             return failure
         own, others = packages.installs(look)
@@ -115,15 +116,10 @@ class OwnHostAction(WindowAction):
             self._run_script("redis_ha_restart.sh", ["reload"])
         units = sorted(set(look.facts.within.values()))
         for name in services:
-            self.terminal.show(f"{host}: restarts {name}")
+            self.terminal.show(f"{host}: restarts {in_words(name)}")
             # A restart spreads to the units that are part of the service, but systemctl does not wait for those.
             awaited = units if name == services[-1] else []
-            cause = (
-                self._restart_unit(name, look, awaited, name in new)
-                if look.facts.systemd
-                else self._restart_service(name)
-            )
-            if cause:
+            if cause := self._restart(name, look, awaited, name in new):
                 return {"failed": True, "msg": cause}
         told = Restart(str(self.start["began_s"]), look.has_default_services, old_versions, look.facts.installed)
         return {"changed": bool(services), **asdict(told)}
@@ -177,12 +173,26 @@ class OwnHostAction(WindowAction):
             result = self._execute_module("ansible.legacy.command", options, task_vars=self.variables)
         return dict(result) if result.get("failed") else {}
 
-    def _restart_unit(self, name: str, look: Look, awaited: Sequence[str], is_new: bool) -> str:
-        def call(action: str) -> str:
-            answer = self._run_script("redis_ha_restart.sh", [action, name, look.facts.main.get(name, ""), *awaited])
-            return str(answer.get("stdout", f"failed {' '.join(str(answer.get('msg')).split())}"))
+    def _restart(self, name: str, look: Look, awaited: Sequence[str], is_new: bool) -> str:
+        """Restart a unit, a container or another service, and return why that has failed; empty if it has not."""
+        if not (look.facts.systemd or is_container(name)):
+            return self._restart_service(name)
 
-        return restart_unit(name, self.options["timeout"], call, self.terminal.show, time.monotonic, is_new)
+        def run(target: str, pid: str, *actions: str) -> str:
+            def call(action: str) -> str:
+                answer = self._run_script("redis_ha_restart.sh", [action, target, pid, *awaited])
+                return str(answer.get("stdout", f"failed {' '.join(str(answer.get('msg')).split())}"))
+
+            limit_s = self.options["timeout"]
+            return restart_unit(in_words(name), limit_s, call, self.terminal.show, time.monotonic, is_new, actions)
+
+        main = look.facts.main.get(name, "")
+        if container := next((it for it in look.containers.values() if it.service == look.unit_of(name)), None):
+            first = main if container.owner else container.pid
+            return run(container.container, container.server_pid, "stop", "stopping") or run(
+                name, first, "start", "wait"
+            )
+        return run(name, main, "start" if is_container(name) else "restart", "wait")
 
     def _restart_service(self, name: str) -> str:
         result = self.run_action("ansible.legacy.service", {"name": name, "state": "restarted"})
@@ -248,7 +258,8 @@ class OwnHostAction(WindowAction):
 
         Return its ``stdout``. Or return the kind of ``fault``, and Ansible's message as ``msg``.
         """
-        script = (COLLECTION / "roles/rolling/files" / name).read_text("utf-8")
+        parts = ["redis_ha_containers.sh", name] if name == "redis_ha_look.sh" else [name]
+        script = "".join((COLLECTION / "roles/rolling/files" / part).read_text("utf-8") for part in parts)
         options = {"argv": ["/bin/sh", "-s", "--", *arguments], "stdin": script}
         try:
             result = self._execute_module("ansible.legacy.command", options, task_vars=self.variables)

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 # Tells what a host has of the things that its maintenance needs, in lines of the form "WORD VALUE". It changes nothing.
-#     sh -s -- [servers "PID..."] [service NAME | program PID | owner PACKAGE | package NAME]... <redis_ha_look.sh
+#     cat redis_ha_containers.sh redis_ha_look.sh | sh -s -- [servers "PID..."] [service NAME | program PID | owner PACKAGE | package NAME]...
 export LC_ALL=C
 
 # If a server runs in a container, the PID that it reports may be another process on the host.
@@ -30,6 +30,7 @@ starts_at_boot() {
 # Like Ansible's module service, it accepts a unit of systemd or an init script. A masked unit cannot be restarted,
 # and neither can the init script of a removed package, which is no longer executable.
 ask_service() {
+    case $1 in */*) "${1%%/*}" container inspect -- "${1#*/}" >/dev/null 2>&1 && echo "service $1"; return ;; esac
     unit=$(systemctl show -p Id,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,TriggeredBy,MainPID -- "$1" 2>/dev/null)
     case $(property LoadState) in
         '') [ -x "/etc/init.d/${1%.service}" ] || [ -e "/etc/init/$1.conf" ] || [ -e "/etc/service/$1" ] || return ;;
@@ -45,9 +46,9 @@ ask_service() {
     starts_at_boot "$1" || echo "disabled $1 $(property UnitFileState)"
     [ "$(property NeedDaemonReload)" != yes ] || echo "changed $1"
     main=$(property MainPID)
+    [ "${main:-0}" = 0 ] || echo "main $1 $main"
     is_server "$main" || return
     echo "server $1"
-    echo "main $1 $main"
     if grep -qs ' r-xp .* /.* (deleted)$' "/proc/$main/maps"; then echo "outdated $1"; fi
     # With a policy, the host's owner decides what an upgrade restarts.
     [ -e /usr/sbin/policy-rc.d ] || case $(readlink "/proc/$main/exe") in *' (deleted)') echo "replaced $1" ;; esac
@@ -71,7 +72,10 @@ runs_only() {
 ask_servers() {
     servers=$1
     for pid in $1; do
-        is_server "$pid" || continue
+        if ! is_server "$pid" || grep -qsE '(docker|libpod)[-/][0-9a-f]{64}|libpod-payload' "/proc/$pid/cgroup"; then
+            has_containers=yes
+            continue
+        fi
         name=$(sed -n 's|^[0-9]*:\(name=systemd\)\{0,1\}:.*/\([^/]*\)\.service\(/.*\)\{0,1\}$|\2|p' "/proc/$pid/cgroup" | head -n 1)
         if [ -z "$name" ] && grep -qs '/init\.scope$' /proc/1/cgroup; then echo "by_hand $pid"; fi
         [ -n "$name" ] && [ "$(systemctl show -p LoadState -- "$name.service" 2>/dev/null)" = LoadState=loaded ] || continue
@@ -143,7 +147,7 @@ ask_versions() {
 for address in $(hostname -I 2>/dev/null); do echo "address $address"; done
 [ "$(id -u)" = 0 ] || echo "user $(id -un)"
 if (: </dev/tty) 2>/dev/null; then echo "tty yes"; fi
-servers='' packages=
+servers='' has_containers='' packages=
 while [ $# -ge 2 ]; do
     main=
     "ask_$1" "$2"
@@ -151,3 +155,4 @@ while [ $# -ge 2 ]; do
 done
 # shellcheck disable=SC2086 # Names of packages have no spaces.
 [ -z "$packages" ] || ask_versions $packages
+[ -z "$has_containers" ] || ask_containers

@@ -4,7 +4,9 @@
 
 # Preserves pending edits in the nodes' redis.conf across a CONFIG REWRITE, which would restore the running values.
 #     redis_ha_pending_edits.sh look|copy|put_back|set_role [FILE PID MASTER]...
-# FILE and PID are as the node reports them. MASTER is "HOST PORT", or empty for the role that the node has saved.
+# FILE and PID are as the node reports them. For a node in a container, FILE is the mount's source on the host, and PID is
+# "ENGINE/NAME PATH", with the path that the node reports. MASTER is "HOST PORT",
+# or empty for the role that the node has saved.
 # The script never prints a value from a file. It is a shell script because the host may have no Python.
 set -eu
 umask 077
@@ -23,8 +25,21 @@ is_rewritten() { [ -e "$copy" ] && ! cmp -s "$file" "$copy" && grep -aq '^dir "'
 # only if it was made within MOVE_S of the copy.
 is_copy_current() { is_rewritten && [ $(($(date -r "$file" +%s) - $(stat -c %Z "$copy"))) -le "$MOVE_S" ]; }
 
-# If the node runs in a container, its PID and path may name another process and file on the host.
-is_here() { grep -aqE 'redis|valkey' "/proc/$pid/cmdline" 2>/dev/null && [ -f "$file" ]; }
+# Sets pid to that of the node in a container, or to 0 if it does not run.
+find_node() {
+    pid=$("${container%%/*}" container inspect --format '{{.State.Pid}}' "${container#*/}" 2>/dev/null) || pid=0
+    while [ "$pid" != 0 ] && ! grep -qsE '^(redis|valkey)-server' "/proc/$pid/comm"; do
+        pid=$(grep -ls "^PPid:.$pid$" /proc/[0-9]*/status | awk -F / 'NR == 1 { pid = $3 } END { print pid + 0 }')
+    done
+}
+
+# If the node runs in an unknown container, its PID and path may name another process and file on the host.
+# A link in a known one's mount could lead to any file of the host.
+is_here() {
+    grep -aqE 'redis|valkey' "/proc/$pid/cmdline" 2>/dev/null && [ -f "$file" ] &&
+        { [ -z "$container" ] || [ "$(readlink -f "$file")" = "$file" ]; }
+}
+is_single_mount() { grep -qsF " $inner " "/proc/$pid/mountinfo"; }
 
 # Only root can give a copy another owner.
 is_reachable() {
@@ -47,13 +62,14 @@ may_write() {
 
 # Whether the node may not replace its file: it cannot write to the folder, or it sees a read-only or single mount.
 is_read_only() {
-    seen=/proc/$pid/root${file%/*}/
-    ! may_write "${file%/*}" "$(stat -c %u "$file")" || { [ -d "$seen" ] && [ ! -w "$seen" ]; } || grep -qsF " $file " "/proc/$pid/mountinfo"
+    seen=/proc/$pid/root${inner%/*}/
+    ! may_write "${file%/*}" "$(stat -c %u "$file")" || { [ -d "$seen" ] && [ ! -w "$seen" ]; } || is_single_mount
 }
 
 # Whether we can write a role into a file that the node only reads.
 is_lendable() {
-    [ -w "$file" ] && [ ! -L "$file" ] && ! grep -qsF " $file " /proc/self/mountinfo && cmp -s "$file" "/proc/$pid/root$file"
+    [ -w "$file" ] && [ ! -L "$file" ] && ! grep -qsF " $file " /proc/self/mountinfo &&
+        { [ -n "$container" ] || cmp -s "$file" "/proc/$pid/root$file"; }
 }
 
 # The settings on standard input in one spelling, without those that a move or a cordon changes.
@@ -69,6 +85,7 @@ settings() {
 included() (
     cd "/proc/$pid/cwd" 2>/dev/null || cd "${file%/*}/"
     for path in $(lines include "$1" | tr -d "\r\"'" | awk '{ print $2 }'); do
+        case $path in /*) path=${container:+/proc/$pid/root}$path ;; esac
         [ ! -f "$path" ] || [ "${2-}" = ........ ] || { settings <"$path" && included "$path" "${2-}."; }
     done
 )
@@ -146,7 +163,11 @@ put_back() {
         if is_rewritten; then restore; else cp -aL "$file" "$new"; fi
         if grep -aq "^$LENT" "$new"; then sed -i "/^$LENT/{N;/\\nREPLICAOF /d;}" "$new"; fi
         if [ -n "$master" ]; then write_role; fi
-        if ! cmp -s "$new" "$file"; then sync "$new"; mv -f "$new" "$file"; echo "written $file"; fi
+        if ! cmp -s "$new" "$file"; then
+            # A container that mounts only this file would keep the old one if it were replaced.
+            if [ -n "$container" ] && is_single_mount; then cat "$new" >"$file" && sync "$file"; else sync "$new" && mv -f "$new" "$file"; fi
+            echo "written $file"
+        fi
         if grep -aq "^$LENT" "$file"; then echo "lent $file"; fi
         rm -f "$copy" "$new"
     fi
@@ -160,6 +181,7 @@ shift
 while [ $# -ge 3 ]; do
     file=$1 pid=$2 master=$3 copy=$1.redis_ha_copy earlier=$1.redis_ha_earlier new=$1.redis_ha_new
     shift 3
+    case $pid in */*) container=${pid%% *} inner=${pid#* } && find_node ;; *) container='' inner=$file ;; esac
     case $action in look) look ;; copy) copy ;; put_back) put_back ;; set_role) copy; put_back ;; esac
 done
 exit $status

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Tells why servers have not come back: how their units stand, and what they have logged. It changes nothing.
 #     sh -s -- AGE_S [PORT UNIT FILE]... <redis_ha_why.sh
-# Only the last AGE_S seconds count. UNIT and FILE, the server's configuration, may be empty.
+# Only the last AGE_S seconds count. UNIT may be a container, as ENGINE/NAME. It and FILE, the server's
+# configuration, may be empty.
 # It prints "server PORT" for each, and then lines of the form "WORD VALUE".
 export LC_ALL=C
 since=$(($(date +%s) - $1))
@@ -56,7 +57,26 @@ setting() {
         awk -v name="$1" 'tolower($1) == name { sub(/^[ \t]*[^ \t]*[ \t]*/, ""); gsub(/["\r\047]|[ \t]*$/, ""); last = $0 } END { print last }'
 }
 
+logged_by_container() {
+    "$engine" logs --since "$since" --tail 300 "$name" 2>&1 | relevant ''
+    if [ -n "$file" ] && log=$(setting logfile) && [ -n "$log" ]; then
+        case $log in /*) ;; *) log=$(setting dir)/$log ;; esac
+        "$engine" cp "$name:$log" - | tar -xO | tail -n 300 | relevant yes
+    fi
+}
+
+# In the words of systemd. An engine whose policy restarts a container says that it is restarting.
+ask_container() {
+    "$engine" container inspect --format '{{.State.Status}} {{.State.ExitCode}} {{.State.OOMKilled}}' "$name" | {
+        read -r status code was_killed || return 0
+        case $status/$code in running/*) state=active ;; restarting/*) state=active/auto-restart ;; */0) state=inactive ;; *) state=failed ;; esac
+        echo "state $state"
+        if [ "$was_killed" = true ]; then echo "result out of memory"; elif [ "$code" != 0 ]; then echo "result exit status $code"; fi
+    }
+}
+
 logged() {
+    [ -z "$name" ] || { logged_by_container; return; }
     [ -z "$unit" ] || journalctl -q --no-pager -o cat -n 300 --since "@$since" -u "$unit.service" | relevant ''
     if [ -n "$file" ] && log=$(setting logfile) && [ -n "$log" ]; then
         (cd "$(setting dir)" || cd / || exit; [ -f "$log" ] && tail -n 300 -- "$log") | relevant yes
@@ -79,7 +99,7 @@ while [ $# -ge 3 ]; do
     shift 3
     echo "server $port"
     [ -r "$file" ] || file=
-    [ -z "$unit" ] || ask_unit
+    case $unit in */*) engine=${unit%%/*} name=${unit#*/} && ask_container ;; *) name= && [ -n "$unit" ] && ask_unit ;; esac
     if grep -qsE "^ *[0-9]+: [0-9A-F]+:$(printf %04X "$port") [0:]+ 0A " /proc/net/tcp /proc/net/tcp6; then echo "listens yes"; fi
     if [ -n "$file" ] && [ -n "$(setting requirepass)" ] && users=$(setting aclfile) && [ -r "$users" ]; then
         grep -qE '^user default .*[>#]' "$users" || echo "loses_password yes"

@@ -11,7 +11,8 @@
     - name: Look at the nodes' files
       ansible.builtin.import_tasks: redis_ha_edits.yml
       vars:
-        __rolling_calls: "{{ rolling_plan.calls }}"
+        # Only the look at the hosts has shown which files are mounted into containers.
+        __rolling_calls: "{{ (__rolling_asked | combine(__rolling_looks, {'answers': []}) | redis_ha.sentinel.decide('rolling_plan')).calls }}"
         __rolling_action: look
 
     - name: Save the plan

@@ -85,7 +85,7 @@ def test_readme_commands_work_on_docker_compose(host: ComposeHost) -> None:
 
 
 def test_container_guide_commands_work_on_docker_compose(host: ComposeHost) -> None:
-    up, status, switchover, publish, through_ports, _in_kubernetes = commands_of(GUIDE)
+    up, status, switchover, publish, through_ports, _rolling, _in_kubernetes = commands_of(GUIDE)
     host.type(up)
     host.wait_ready()
     with host.losing_no_write():
@@ -103,6 +103,21 @@ def test_container_guide_commands_work_on_docker_compose(host: ComposeHost) -> N
         assert host.master() == NODES[2]
         host.type(printed_failback_command(output))
         assert host.master() == NODES[1]
+
+
+def test_rolling_restart_of_the_guide_restarts_each_container_of_the_compose_example(host: ComposeHost) -> None:
+    def start_times() -> set[str]:
+        return set(host.type("docker inspect -f '{{.State.StartedAt}}' $(docker compose ps -q)").split())
+
+    (rolling,) = (it for it in commands_of(GUIDE) if "rolling_maintenance" in it)
+    save_files(GUIDE, host)
+    (host.folder / "compose.override.yml").unlink()
+    host.type("docker compose up -d")
+    host.wait_ready()
+    before = start_times()
+    with host.losing_no_write():
+        assert "Every host is done" in host.type(f"{rolling} -e ansible_become=false")
+    assert (len(start_times()), before & start_times()) == (6, set())
 
 
 def test_container_guide_command_works_with_kubernetes_pod_hostnames(workspace: Workspace) -> None:

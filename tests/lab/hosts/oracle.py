@@ -56,7 +56,7 @@ def server_processes(host: Host, log_files: dict[int, str]) -> dict[int, ServerP
             process = Path(f"/proc/{pid}")
             if title := _TITLE.match((process / "cmdline").read_text(errors="replace")):
                 port = int(title[1])
-                log = host.read(log_files[port]) if port in log_files else ""
+                log = host.run(f"cat {log_files[port]}", check=False) if port in log_files else ""
                 found[port] = _describe(process, port, cgroup.name, log)
     return found
 

@@ -251,12 +251,16 @@ class Site:
     def _start_servers(self) -> None:
         for host in self.hosts:
             self._configure(host)
-            _start(host, self.layout.nodes)
+            self._start(host, self.layout.nodes)
         # A Sentinel that starts earlier learns of the replicas only ten seconds later.
         wait_until(self._are_nodes_in_sync, "the first sync of the replicas")
         for host in self.hosts:
-            _start(host, [self.layout.sentinel])
+            self._start(host, [self.layout.sentinel])
         self.wait_until_healthy()
+
+    def _start(self, host: Host, services: Sequence[Service]) -> None:
+        units = {"supervisor" if service.is_supervised else service.name for service in services}
+        host.run(f"systemctl enable --now {' '.join(sorted(units))}")
 
     def _are_nodes_in_sync(self) -> bool:
         try:
@@ -313,11 +317,6 @@ class Site:
                 f"rolling_state_file={self.project / 'rolling.json'}",
             ]
         )
-
-
-def _start(host: Host, services: Sequence[Service]) -> None:
-    units = {"supervisor" if service.is_supervised else service.name for service in services}
-    host.run(f"systemctl enable --now {' '.join(sorted(units))}")
 
 
 def _text(lines: Sequence[str]) -> str:

@@ -17,7 +17,7 @@ from ..._records.health import Health, MasterView
 from ..._records.move import Move, intent
 from ..._records.parser import Names
 from .blocked_replicas import read_blockers
-from .edits import Edits
+from .edits import Edits, with_mounts
 from .groups import MasterGroup, Node, cordoned_hosts, read_groups, with_stopped_sentinels
 from .order import expected, shared_machine_obstacles, targets
 from .servers import Outcome, before, servers_on
@@ -57,7 +57,8 @@ class Batch:
 
     def groups(self, masters: Mapping[str, MasterView], record: Record) -> list[MasterGroup]:
         """Return the ``masters`` of topology_info with the inventory host of each server."""
-        return read_groups(masters, self.addresses, record.hosts, self.shared, record.maintenance)
+        groups = read_groups(masters, self.addresses, record.hosts, self.shared, record.maintenance)
+        return with_mounts(groups, self.edits.mounts)
 
 
 @dataclass(frozen=True)

@@ -21,6 +21,15 @@ from ....module_utils._model.abridged import abridged
 from ..._common.results import NOT_KNOWN_WHY
 from ..._records.parser import Message, parse_lines
 from .groups import MasterGroup, Node
+from .look import Look
+
+
+@dataclass(frozen=True)
+class Mount:
+    """The ``file`` on the host that a node sees ``in_container``, which is ``ENGINE/NAME PATH``."""
+
+    file: str
+    in_container: str
 
 
 @dataclass(frozen=True)
@@ -28,12 +37,14 @@ class Edits:
     """The hosts whose edits of redis.conf can be kept.
 
     By host, it also has the ``read_only`` files, those ``lent`` a role, and the ``roleless`` ones, which name no master.
+    ``mounts`` has those of the nodes in containers, by address.
     """
 
     hosts: tuple[str, ...]
     lent: Mapping[str, tuple[str, ...]]
     read_only: Mapping[str, tuple[str, ...]]
     roleless: Mapping[str, tuple[str, ...]]
+    mounts: Mapping[str, Mount]
 
 
 @dataclass(frozen=True)
@@ -102,6 +113,26 @@ class Answer:
         return "" if self.rc == 0 else " ".join(" ".join(said).split()) or self.msg.strip() or NOT_KNOWN_WHY
 
 
+def find_mounts(looks: Iterable[Look]) -> dict[str, Mount]:
+    """Return the files of the servers in containers that the hosts have too, by address."""
+    return {
+        server.address: Mount(file, f"{container.container} {server.config_file}")
+        for look in looks
+        for server, container in look.containers.items()
+        if (file := look.file_of(server))
+    }
+
+
+def with_mounts(groups: Iterable[MasterGroup], mounts: Mapping[str, Mount]) -> list[MasterGroup]:
+    """Return the masters with the hosts' paths for the files of the nodes in containers."""
+
+    def on_host(node: Node) -> Node:
+        mount = mounts.get(node.address) if node.config_file else None
+        return replace(node, config_file=mount.file, in_container=mount.in_container) if mount else node
+
+    return [replace(group, nodes=tuple(map(on_host, group.nodes))) for group in groups]
+
+
 def calls(
     action: str, nodes: Iterable[Node], hosts: Collection[str], with_role: Callable[[Node], bool] | None = None
 ) -> list[dict[str, str]]:
@@ -117,7 +148,9 @@ def calls(
         if node.host in hosts and node.config_file:
             host, _colon, port = node.follows.rpartition(":")
             master = f"{host.strip('[]')} {port}" if host and with_role and with_role(node) else ""
-            words.setdefault(node.host, [action]).extend([node.config_file, str(node.process.pid), master])
+            words.setdefault(node.host, [action]).extend(
+                [node.config_file, node.in_container or str(node.process.pid), master]
+            )
     return [
         {"host": host, "action": action, "arguments": shlex.join(them), "files": abridged(them[1::3])}
         for host, them in words.items()

@@ -31,7 +31,7 @@ class Node:
     """A Redis data node. ``host`` is its inventory host (empty if none), and ``priority`` its ``replica-priority``.
 
     ``is_eligible`` says whether it could take over as the master. ``may_be_on`` has further inventory hosts that may be
-    the same machine as ``host``.
+    the same machine as ``host``. ``in_container`` is set if ``config_file`` is the source of a mount; see ``Mount``.
     """
 
     address: str
@@ -43,6 +43,7 @@ class Node:
     process: Process
     follows: str
     may_be_on: tuple[str, ...] = ()
+    in_container: str = ""
 
 
 @dataclass(frozen=True)

@@ -14,7 +14,9 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
 from ....module_utils._model.text_enum import TextEnum
+from ..._common.host_match import host_part
 from ..._records.parser import Message, Names, parse_lines
+from .containers import Container, container_of, is_container, split_look
 
 NODE_SERVICE, SENTINEL_SERVICE = DEFAULT_SERVICES = ("redis-server", "redis-sentinel")
 USUAL_SERVICES = ("redis-server", "redis", "valkey-server", "valkey", "redis-sentinel", "valkey-sentinel")
@@ -30,6 +32,7 @@ class Facts:
         disabled: A service that nothing starts at boot -> the state of its unit file, such as ``static``.
         changed: The services whose unit files have changed since systemd read them.
         by_hand: The PIDs of the servers that run in no unit, although the host has systemd.
+        elsewhere: What runs those servers of the host that no engine shows to root, such as Kubernetes.
         server: The services whose main process is a server. ``replaced`` has those whose program has been deleted,
             and ``outdated`` also those with a deleted library.
         other: A service -> the PID of a server in it that is none of those that were asked for.
@@ -50,6 +53,7 @@ class Facts:
     disabled: Mapping[str, str]
     changed: tuple[str, ...]
     by_hand: tuple[str, ...]
+    elsewhere: tuple[str, ...]
     server: tuple[str, ...]
     replaced: tuple[str, ...]
     outdated: tuple[str, ...]
@@ -142,7 +146,25 @@ class Look:
 
     @functools.cached_property
     def facts(self) -> Facts:
-        return parse_lines(Facts, self.stdout)
+        return parse_lines(Facts, split_look(self.stdout)[0])
+
+    @functools.cached_property
+    def containers(self) -> dict[Server, Container]:
+        """Return the container of each server that is known to run in one."""
+        found, facts = split_look(self.stdout)[1], self.facts
+        # Behind NAT or a name, the address may be that of a server which no engine has shown.
+        matches = {
+            it: container_of(it.address, it.pid, found, host_part(it.address) in facts.address or not facts.elsewhere)
+            for it in self.servers
+            if not self.unit_around(it)
+        }
+        return {server: container for server, container in matches.items() if container}
+
+    def file_of(self, server: Server) -> str:
+        """Return where the host has this server's configuration file; empty if that is not known."""
+        return (
+            self.containers[server].source_of(server.config_file) if server in self.containers else server.config_file
+        )
 
     def unit_around(self, server: Server) -> str:
         """Return the unit in which this server runs; empty if none is known."""
@@ -154,12 +176,14 @@ class Look:
         return [name for name in dict.fromkeys(self.facts.service) if name not in self.facts.stopped]
 
     def own_unit(self, server: Server) -> str:
-        """Return the unit that runs this server and nothing else; empty if there is none."""
+        """Return the unit or container that runs this server and nothing else; empty if there is none."""
+        if server in self.containers:
+            return self.containers[server].service
         return self.facts.own.get(str(server.pid), "") if self.unit_around(server) else server.unit
 
     def package_of(self, server: Server) -> str:
         """Return the package that owns this server's program; empty if none is known."""
-        return self.facts.owner.get(str(server.pid), server.package)
+        return "" if server in self.containers else self.facts.owner.get(str(server.pid), server.package)
 
     def unit_of(self, service: str) -> str:
         """Return the real name of a service, which may be given by an alias."""
@@ -205,9 +229,10 @@ def services_to_restart(look: Look) -> list[str]:
     if not (look.restarts and look.has_default_services):
         return list(look.restarts)
     if not look.facts.systemd:
-        needed = {server.default_service for server in look.servers}
+        own = {server: name for server in look.servers if is_container(name := look.own_unit(server))}
+        needed = {server.default_service for server in look.servers if server not in own}
         needed |= {SENTINEL_SERVICE} if look.unmatched_pids and SENTINEL_SERVICE in look.running else set()
-        return [name for name in look.restarts if name in needed]
+        return [*own.values(), *(name for name in look.restarts if name in needed)]
     # A default unit goes before the own ones. If they are part of it, they restart with it, and need no second restart.
     servers = sorted(look.servers, key=lambda server: (server.is_sentinel, bool(look.own_unit(server))))
     found = list(map(look.service_of, servers))
@@ -245,7 +270,7 @@ def missing_services(look: Look, services: Iterable[str]) -> list[str]:
     Without systemd, that is known only if an init script shows that the host runs its servers that way.
     """
     is_known = look.facts.systemd or look.facts.service
-    present = set(map(look.unit_of, look.facts.service))
+    present = {*map(look.unit_of, look.facts.service), *(it.container for it in look.containers.values())}
     return [name for name in services if is_known and look.unit_of(name) not in present]
 
 
@@ -264,13 +289,18 @@ def servers_left_running(look: Look) -> list[Server]:
 
 def disabled_units(look: Look) -> list[str]:
     """Return the units that run servers now, or did in an earlier run, and that do not start at boot."""
-    units = [look.unit_around(server) or server.unit for server in look.servers]
+    units = [look.unit_around(server) or look.own_unit(server) for server in look.servers]
     usual = (look.unit_of(name) for name in USUAL_SERVICES if name in look.running)
     disabled = set(map(look.unit_of, look.facts.disabled)) if look.maintenance == "reboot" else ()
     return [unit for unit in dict.fromkeys([*units, *usual]) if unit in disabled]
 
 
 def servers_started_by_hand(look: Look) -> list[Server]:
-    """Return the servers that run in no unit, unless the usual unit is there to start them at boot."""
+    """Return the servers that run in no unit, unless the usual unit or a restart policy starts them at boot."""
     usual = set(look.facts.stopped) - set(look.facts.disabled)
-    return [it for it in look.servers if str(it.pid) in look.facts.by_hand and it.default_service not in usual]
+    found = [it for it in look.servers if str(it.pid) in look.facts.by_hand and it.default_service not in usual]
+    return found + [
+        server
+        for server, it in look.containers.items()
+        if not (it.owner or it.manager or it.policy in ("always", "unless-stopped"))
+    ]

@@ -21,7 +21,7 @@ from ..._records.health import MasterView
 from ..._records.move import Move, completed, intent, read_moves
 from ..._records.parser import parse
 from ..window import concerned
-from .edits import Answer, Edits, calls, failures
+from .edits import Answer, Edits, calls, failures, with_mounts
 from .groups import read_groups
 from .state_file import Record, read_record
 
@@ -120,7 +120,8 @@ def give_back(results: Result) -> dict[str, Any]:
     places.update({move.name: move.new_master for move in finished if move.moved})
     away = {name: home for name, home in record.masters.items() if places.get(name) not in (None, "", home)}
     intents = [intent(it, places[it], seen.now, home, seen.masters[it].server_versions) for it, home in away.items()]
-    nodes = [node for group in read_groups(seen.masters, seen.hosts, record.hosts, seen.shared) for node in group.nodes]
+    groups = with_mounts(read_groups(seen.masters, seen.hosts, record.hosts, seen.shared), seen.edits.mounts)
+    nodes = [node for group in groups for node in group.nodes]
     return {
         **{action: calls(action, nodes, seen.edits.hosts) for action in ("copy", "put_back")},
         "failure": failures(seen.answers),

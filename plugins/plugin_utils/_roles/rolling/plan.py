@@ -23,7 +23,7 @@ from ..._records.parser import Names, parse
 from ..checks import CURED_BY_A_MOVE
 from ..task_files import READY_MADE
 from .blocked_replicas import Repair, hidden_losses, plan_repairs, read_blockers, reopen_hosts
-from .edits import Answer, calls, checksums, left_out, survey, unsaved_role_warnings
+from .edits import Answer, calls, checksums, find_mounts, left_out, survey, unsaved_role_warnings, with_mounts
 from .groups import MasterGroup, RefusalError, Sentinel, cordoned_hosts, read_groups, with_stopped_sentinels
 from .inventory import (
     hosts_found_by_dns,
@@ -142,8 +142,11 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
     doomed, doubts = judge_hosts(inputs.looks, groups, left, inputs.waivers)
     fellows = [host for host in _rewritten_hosts(groups, record) if host in (inputs.selected or inputs.hosts)]
     visited = list(dict.fromkeys([*wanted, *fellows]))
+    nothing |= {"hosts": visited, "servers": _servers(groups, visited, record)}
+    mounts = find_mounts(inputs.looks.values())
+    groups = with_mounts(groups, mounts)
     nodes = [node for group in groups for node in group.nodes]
-    nothing |= {"hosts": visited, "calls": calls("look", nodes, visited), "servers": _servers(groups, visited, record)}
+    nothing["calls"] = calls("look", nodes, visited)
     nothing["unmatched_pids"] = [str(it.process.pid) for group in groups for it in group.sentinels if not it.host]
     obstacles += [_after_deadline(inputs), _outside_limit(left, inputs.selected or left)]
     obstacles += ["" if is_resumed else _existing_cordons(cordoned), *_held_nodes(inputs), *unsafe, *doomed]
@@ -185,7 +188,7 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         **nothing,
         "notes": [*doubts, *outsiders],
         "disabled": {host: disabled_units(look) for host, look in inputs.looks.items()},
-        "edits": edits,
+        "edits": {**edits, "mounts": {address: asdict(mount) for address, mount in mounts.items()}},
         "interrupted": order[0] if order and (record.pending or edits["are_copied"]) else [],
         "batches": order,
         "order": in_turn,

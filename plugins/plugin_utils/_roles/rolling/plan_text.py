@@ -13,6 +13,7 @@ from collections.abc import Mapping, Sequence
 from ....module_utils._model.abridged import abridged, grouped
 from ..task_files import READY_MADE
 from . import packages
+from .containers import in_words
 from .groups import MasterGroup
 from .look import Look, needs_reload, services_to_restart
 from .state_file import Record
@@ -71,6 +72,6 @@ def _work(look: Look) -> tuple[str, ...]:
         "reboots the host" if look.maintenance == "reboot" else "",
         packages.planned(look),
         "reloads systemd" if needs_reload(look, services) else "",
-        f"restarts {', '.join(services)}" if services else "",
+        f"restarts {', '.join(map(in_words, services))}" if services else "",
     )
     return tuple(filter(None, parts))

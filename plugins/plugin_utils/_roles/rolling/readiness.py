@@ -16,6 +16,7 @@ from ..._common.host_match import host_part
 from ..._common.text import clean
 from ..._records.health import MasterView
 from ..task_files import READY_MADE
+from .containers import in_words
 from .groups import MasterGroup, Node, Sentinel
 from .look import (
     Fault,
@@ -125,17 +126,21 @@ def _lacks(look: Look) -> Iterator[Finding]:
         # A unit without an [Install] section cannot be enabled.
         is_static = any(look.facts.disabled.get(unit) == "static" for unit in disabled)
         command = f"systemctl {'add-wants multi-user.target' if is_static else 'enable'} {' '.join(disabled)}"
-        yield Finding(f"{' and '.join(disabled)} may not start after the reboot. First run: {command}.")
+        is_generated = any(look.facts.disabled.get(unit) == "generated" for unit in disabled)
+        remedy = (
+            "First set WantedBy=multi-user.target in the [Install] section" if is_generated else f"First run: {command}"
+        )
+        yield Finding(f"{' and '.join(disabled)} may not start after the reboot. {remedy}.")
     if look.maintenance == "reboot" and (servers := servers_started_by_hand(look)):
         names = " and ".join(server.name for server in servers)
         yield Finding(
-            f"{names} may not start after the reboot, because no unit runs it. First give it an enabled unit."
+            f"{names} may not start after the reboot, because no unit runs it. First give it an enabled unit, or its container a restart policy."
         )
 
 
 def _package_findings(look: Look) -> Iterator[Finding]:
     if unowned := servers_without_package(look):
-        yield Finding(no_package_message(unowned), not (look.has_before_tasks or look.facts.user))
+        yield Finding(no_package_message(look, unowned), not (look.has_before_tasks or look.facts.user))
     if not (look.packages or look.has_default_packages):
         yield Finding("rolling_packages is empty, so nothing is upgraded. To upgrade the servers, leave it unset.")
     if absent := look.facts.no_package:
@@ -155,8 +160,15 @@ def _package_findings(look: Look) -> Iterator[Finding]:
         )
 
 
-def no_package_message(servers: Sequence[Server]) -> str:
+def no_package_message(look: Look, servers: Sequence[Server]) -> str:
     """Say that an upgrade would not know what to install for these servers."""
+    if contained := [
+        f"{it.name} runs in {in_words(look.containers[it].container)}" for it in servers if it in look.containers
+    ]:
+        return (
+            f"{' and '.join(contained)}, which no package upgrades. Set rolling_maintenance_tasks to a file with tasks "
+            "that change the image (docs/guides/containers.md#change-the-image)."
+        )
     return (
         f"no package of dpkg or RPM was found that owns the program of {' and '.join(it.name for it in servers)}. "
         "Name the packages to upgrade in rolling_packages, or set rolling_maintenance_tasks to a file with your own tasks."
@@ -172,7 +184,9 @@ def _service_findings(look: Look) -> Iterator[Finding]:
     if missing := [name for name in missing_services(look, services) if name not in packages]:
         unless = " unless the upgrade installs it" * (look.maintenance == "upgrade")
         is_sure = not (unless or look.has_before_tasks)
-        yield Finding(f"there is no service {' or '.join(missing)} to restart{unless}. {remedy}", is_sure)
+        yield Finding(
+            f"there is no service {' or '.join(map(in_words, missing))} to restart{unless}. {remedy}", is_sure
+        )
     elif services and not (look.facts.service or look.facts.systemd):
         yield Finding(f"neither systemd nor an init script was found for {' or '.join(services)}. {remedy}")
     elif left := servers_left_running(look):
@@ -187,6 +201,16 @@ def _left_running_finding(look: Look, servers: Sequence[Server]) -> Finding:
     which = " and ".join(f"{name}{unit and f' (in the unit {unit})'}" for name, unit in places)
     if not look.has_default_services:
         return Finding(f"rolling_services may not restart {which}. If that is not meant, correct the list.")
+    refused = [(server, it) for server, it in look.containers.items() if server in servers]
+    causes = [f"{server.name} runs in {in_words(it.container)}, {it.obstacle}" for server, it in refused]
+    if not causes and look.facts.elsewhere:
+        causes = [f"no unit or container was found for {which}, and a server there runs in {look.facts.elsewhere[0]}"]
+    if causes:
+        return Finding(
+            f"{'; '.join(causes)}. Set rolling_maintenance_tasks to a file with your own tasks "
+            "(docs/guides/containers.md#containers-that-need-your-own-tasks).",
+            not look.has_before_tasks,
+        )
     return Finding(
         f"no unit of systemd was found that restarts {which} and nothing else. Set rolling_maintenance_tasks to a "
         "file with your own tasks. Or, if a restart of everything in a service is fine, name it in rolling_services.",

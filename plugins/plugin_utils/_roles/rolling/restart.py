@@ -1,14 +1,14 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Restarts one unit of systemd. It says what a slow restart waits for, and gives up on one that cannot end.
+"""Restarts one unit of systemd or one container. It says what a slow restart waits for, and gives up on one that cannot end.
 
 This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Callable
 
@@ -59,18 +59,20 @@ def restart_unit(
     show: Callable[[str], None],
     now_s: Callable[[], float],
     is_new: bool = False,
+    actions: Sequence[str] = ("restart", "wait"),
 ) -> str:
     """Restart a unit, and return why that has failed; empty if it has not.
 
     ``call`` runs redis_ha_restart.sh with an action, and returns its output some seconds later. A server that
-    ``is_new`` may be writing its first append-only file, and would refuse to stop.
+    ``is_new`` may be writing its first append-only file, and would refuse to stop. ``actions`` has the first
+    action, and the one that waits for it.
     """
     began_s, stuck_since_s = now_s(), None
     while is_new and parse_lines(Standing, call("aof")).state:
         if now_s() - began_s >= timeout_s:
             return f"{unit} has not written its append-only file within rolling_timeout, so it was not restarted"
         show(f"{now_s() - began_s:7.1f} s  waiting: {unit} is writing its append-only file.")
-    seen = parse_lines(Standing, call("restart"))
+    seen = parse_lines(Standing, call(actions[0]))
     while seen.state:
         waited_s, standing = now_s() - began_s, _describe(seen.unit or unit, seen)
         stuck_since_s = (stuck_since_s or now_s()) if seen.stuck else None
@@ -80,9 +82,11 @@ def restart_unit(
                 "append-only file. Its log says which. It was not killed, and the resumed run asks it again"
             )
         if waited_s >= timeout_s:
-            return f"{standing} rolling_timeout has passed, but systemd goes on with the restart. Wait for that, or raise the limit"
+            return (
+                f"{standing} rolling_timeout has passed, but the server was not killed. Wait for it, or raise the limit"
+            )
         show(f"{waited_s:7.1f} s  waiting: {standing}")
-        seen = parse_lines(Standing, call("wait"))
+        seen = parse_lines(Standing, call(actions[1]))
     # The run reads the journal itself.
     return "" if seen.done else f"{seen.unit or unit} could not be restarted: {seen.failed.partition(' See ')[0]}"
 

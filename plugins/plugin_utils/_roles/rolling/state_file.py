@@ -78,7 +78,7 @@ class Record:
         is_open: Whether the last report of the maintenance is still to be written.
         checksums: The checksums of the nodes' config files, or of each host's maintenance, at the last plan.
         servers: Whether each server on the hosts that were begun has been restarted, and its versions.
-        units: Address of a server -> its own unit of systemd. A server that is stopped no longer shows that.
+        units: Address of a server -> its own unit of systemd, or its container. A server that is stopped no longer shows that.
         owners: Address of a server -> the package of its program. ``config_files`` has its file.
         packages: Host -> the version of each package before the upgrade. ``installed`` has those after it.
         saving: Address of a node -> which of ``appendonly``, ``save`` and a writable ``dir`` it had before its maintenance.
@@ -314,7 +314,10 @@ def with_looks(record: Record, looks: Mapping[str, Look]) -> Record:
         record,
         units={**record.units, **{it.address: unit for look, it in servers if (unit := look.own_unit(it))}},
         owners={**record.owners, **{it.address: name for look, it in servers if (name := look.package_of(it))}},
-        config_files={**record.config_files, **{it.address: it.config_file for _look, it in servers if it.config_file}},
+        config_files={
+            **record.config_files,
+            **{it.address: file for look, it in servers if (file := look.file_of(it))},
+        },
         packages={**record.packages, **{host: it for host, it in versions.items() if it}},
     )
 

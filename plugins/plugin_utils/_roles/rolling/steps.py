@@ -34,6 +34,7 @@ from .plan import failed_checks, too_late
 from .restart import Restart
 from .saving import lost_saving, other_settings, read_saving
 from .state_file import Record, explain, finish, read_record
+from .takedown import replaced_sentinels
 from .why import Why
 
 REPORT_INTERVAL_S = 10.0
@@ -57,6 +58,7 @@ STAGES = {
     "after": "in rolling_after_tasks",
     "takeover": "after its maintenance",
     "uncordon": "while trying to lift its cordon",
+    "done": "once it was done",
     "state": "while recording its progress",
 }
 """Stage at which the maintenance of a host can stop -> how the message names it."""
@@ -80,6 +82,7 @@ class Progress:
         doubts: The nodes that may have lost writes at their restart, by the key under which the visit records them.
         down_since_s: When the maintenance began, in Unix time; 0 before that, and once the servers are back.
         late_s: How long the first part of the wait has lasted in vain. ``silent`` has the servers that did not answer.
+        old_ids: What to do about Sentinels that have come back with new ids.
         is_cordoned: Whether the hosts have a cordon of this maintenance.
         lent: The files that have a role of ours in them, as ``HOST:FILE``.
     """
@@ -96,6 +99,7 @@ class Progress:
     down_since_s: float = 0.0
     late_s: float = 0.0
     silent: tuple[str, ...] = ()
+    old_ids: str = ""
     is_cordoned: bool = False
     lent: tuple[str, ...] = ()
 
@@ -295,7 +299,10 @@ class Steps:
         self.progress.down_since_s = 0.0
         if self.options["postcheck"]:
             health = self._check_health(self.plan.touched, "after")
-            failed = (f"{it.item}: {text}" for it in health for text in failed_checks(it, self.batch.waivers))
+            # The user's last tasks may still make the Sentinels forget an old id.
+            groups = self.batch.groups({it.item: it.snapshot for it in health}, self.record)
+            waivers = [*self.batch.waivers, *["sentinels_reachable"] * bool(replaced_sentinels(groups))]
+            failed = (f"{it.item}: {text}" for it in health for text in failed_checks(it, waivers))
             self._stop_if("postcheck", "; ".join(failed))
         self._stop_if(self.progress.stage, self.progress.failure)
         if self.options["after_tasks"]:
@@ -313,6 +320,7 @@ class Steps:
             packages={**record.packages, **{host: it.old_versions for host, it in upgrades.items()}},
             installed={**record.installed, **{host: it.new_versions for host, it in upgrades.items()}},
         )
+        self.progress.old_ids = replaced_sentinels(self._groups(topology))
         chosen = [host for host, it in self.restarts.items() if it.has_chosen_services]
         if left := [it.address for it in record.servers if it.host in chosen and it.restarted is False]:
             self._note_failure(
@@ -359,6 +367,8 @@ class Steps:
     def step_release(self) -> None:
         """Record the hosts as done."""
         self._save(self._with_visit(finish(self.record, self.batch.hosts), "done"))
+        # Repeating the hosts would only leave a further old id.
+        self._stop_if("done", "" if self.options["min_sentinels"] else self.progress.old_ids)
 
     def note_hosts(self, lost: Sequence[str], task_failures: Mapping[str, Mapping[str, str]]) -> None:
         """Note the hosts that Ansible has ``lost``, and the messages of the failed tasks, by host and stage."""
@@ -396,14 +406,14 @@ class Steps:
             return {"state": {}, "done": [], "left": [], "stage": "look", "msg": message}
         left = [host for host in record.hosts if host not in record.done]
         if stage:
-            is_untouched = stage in ("late", "look") or (stage == "state" and not record.in_hand)
+            is_untouched = stage in ("late", "look", "done") or (stage == "state" and not record.in_hand)
             record = record if is_untouched else self._with_visit(record, f"stopped {STAGES[stage]}")
             # If this fails too, the error to report is still the one that came before.
             self.store(record.as_result())
             message = (
                 f"Stopped at {', '.join(self.batch.hosts)}, {STAGES[stage]}: {self._cause()}"
-                f"Done: {', '.join(record.done) or 'none'}. Left: {', '.join(left)}. "
-                f"{'Rerun in the next window' if stage == 'late' else 'Fix the error and rerun'} to resume at this host."
+                f"Done: {', '.join(record.done) or 'none'}. Left: {', '.join(left) or 'none'}. "
+                f"{'Rerun in the next window' if stage == 'late' else 'Fix the error and rerun'} to resume{'' if stage == 'done' else ' at this host'}."
                 f"{self._left_behind()}"
             )
         return {"state": record.as_result(), "done": list(record.done), "left": left, "stage": stage, "msg": message}

@@ -12,6 +12,7 @@ from collections.abc import Sequence
 
 from ....module_utils._model.abridged import abridged
 from ....module_utils._model.wording import counted, with_verb
+from ..._common.host_match import host_part
 from .groups import MasterGroup
 
 _BY_HAND = "restart the servers by hand, one at a time, and move the master away first with the playbook failover."
@@ -49,6 +50,19 @@ def one_machine_obstacle(groups: Sequence[MasterGroup]) -> str:
     return ""
 
 
+def replaced_sentinels(groups: Sequence[MasterGroup]) -> str:
+    """Say how to get rid of the old ids that the Sentinels list with port 0 before Redis 7.0; empty if there are none."""
+    hosts = abridged(
+        dict.fromkeys(host_part(it.address) for group in groups for it in group.sentinels if it.address.endswith(":0"))
+    )
+    asked = ",".join(dict.fromkeys(it.address for group in groups for it in group.sentinels if it.is_reachable))
+    return hosts and (
+        f"A Sentinel on {hosts} has come back with a new id, probably because its file was reset, and the others still "
+        f"count the old one. Run `ansible-playbook redis_ha.sentinel.forget -e sentinels={asked}`, with your usual "
+        "connection options. To do that after each host, include the role forget in rolling_after_tasks."
+    )
+
+
 def _reasons(groups: Sequence[MasterGroup], batch: Sequence[str], min_replicas: int) -> list[str]:
     """Return at most one reason about Sentinels, and one about nodes. The master with the fewest nodes decides."""
     touched = sorted((group for group in groups if group.touched_by(batch)), key=lambda it: len(it.nodes))
@@ -73,7 +87,9 @@ def _too_few_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
     left = sum(it.is_reachable for it in others)
     if len(others) == total or left >= group.needed:
         return ""
-    if len(others) >= group.needed:
+    if replaced := replaced_sentinels([group]):
+        remedy = replaced
+    elif len(others) >= group.needed:
         remedy = f"First bring back {', '.join(it.address for it in others if not it.is_reachable)}."
     elif group.known > total:
         remedy = (
@@ -86,6 +102,7 @@ def _too_few_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
         # Each further Sentinel also raises the majority by a half.
         more = max(group.needed - len(others), total + 1 - 2 * len(others))
         remedy = f"Add {counted(more, 'Sentinel')} on {'another host' if more == 1 else 'other hosts'}. Or {_BY_HAND}"
+        remedy += " Or leave this host out of rolling_hosts, to maintain only the nodes." * (not group.on(batch))
     return f"{left} of {total} Sentinels of {group.name} would be left, and {group.needed} are needed. {remedy}"
 
 

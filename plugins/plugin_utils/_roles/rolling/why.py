@@ -13,6 +13,7 @@ from dataclasses import dataclass
 
 from ..._common.text import clean, inert
 from ..._records.parser import parse_lines
+from .containers import in_words
 from .look import Look, Server
 
 _TIMEOUT = " If it needs longer to load its data, raise TimeoutStartSec in that unit."
@@ -71,7 +72,7 @@ class Why:
 
 def arguments(look: Look, age_s: float) -> list[str]:
     """Return the script's arguments for the servers of a host, whose maintenance began ``age_s`` ago."""
-    servers = ((it.port, look.service_of(it) if look.facts.systemd else "", it.config_file) for it in look.servers)
+    servers = ((it.port, look.service_of(it), look.file_of(it)) for it in look.servers)
     return [str(int(age_s) + 1), *(word for words in servers for word in words)]
 
 
@@ -81,7 +82,9 @@ def read_why(look: Look, stdout: str, run_began_s: str) -> Why:
     seen = {server: parse_lines(Seen, part) for server, part in zip(look.servers, parts)}
     return Why(
         run_began_s,
-        causes=tuple(filter(None, (_cause(server, look.service_of(server), it) for server, it in seen.items()))),
+        causes=tuple(
+            filter(None, (_cause(server, in_words(look.service_of(server)), it) for server, it in seen.items()))
+        ),
         down=tuple(server.address for server, it in seen.items() if it.is_down),
         given_up=tuple(server.address for server, it in seen.items() if it.has_given_up),
         is_starting=any(it.is_starting for it in seen.values()),

@@ -1,0 +1,122 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The containers of a host, and which of them runs a server. A server's own container is like its own unit.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from pathlib import PurePosixPath
+
+from ....module_utils._model.snapshot import is_loopback
+from ..._common.host_match import host_part
+from ..._records.parser import parse_lines
+
+_WRAPPER = re.compile(r"(ba|da|a)?sh|.*\.sh|docker-entrypoi.*|tini|(docker|podman|dumb)-init|catatonit")
+"""The programs that only start a server. The kernel cuts a name to 15 characters."""
+
+
+@dataclass(frozen=True)
+class Container:
+    """What redis_ha_containers.sh has printed about one container.
+
+    Attributes:
+        container: ``ENGINE/NAME``. That is also its name among the services, because no unit's name has a slash.
+        pid: The PID on the host of its first process.
+        network: ``host``, ``container:ID`` if it shares that one's network, or anything else for its own.
+        alias: Its addresses and names in its networks.
+        published: ``PORT/tcp HOST_PORT HOST_ADDRESS`` for each published port.
+        mount: ``PATH|SOURCE`` for each mount.
+        server: ``PID_ON_THE_HOST OWN_PID PORT...`` for each server in it. ``other`` has its other programs.
+        owner: The unit of systemd that runs it.
+        manager: The orchestrator that runs it.
+        removes: Whether the engine removes it when it stops.
+    """
+
+    container: str
+    id: str
+    pid: str
+    network: str
+    policy: str
+    alias: tuple[str, ...]
+    published: tuple[str, ...]
+    mount: tuple[str, ...]
+    server: tuple[str, ...]
+    other: tuple[str, ...]
+    owner: str
+    manager: str
+    removes: bool
+
+    @property
+    def server_pid(self) -> str:
+        """Return the PID on the host of its server."""
+        return self.server[0].partition(" ")[0]
+
+    @property
+    def obstacle(self) -> str:
+        """Say why the run does not restart it, as the rest of a sentence; empty if it does."""
+        others = [name for name in self.other if not _WRAPPER.fullmatch(name)] + ["another server"] * (
+            len(self.server) > 1
+        )
+        if self.manager:
+            return f"which {self.manager} manages"
+        if others:
+            return f"which also runs {', '.join(dict.fromkeys(others))}"
+        return "which is removed when it stops (--rm)" if self.removes and not self.owner else ""
+
+    @property
+    def service(self) -> str:
+        """Return what to restart: the unit that owns it, or else the container; empty if neither may be."""
+        return "" if self.obstacle else self.owner or self.container
+
+    def source_of(self, path: str) -> str:
+        """Return where the host has a file of the container; empty if it is in no mount."""
+        inner = PurePosixPath(path)
+        for place, source in sorted((it.split("|", 1) for it in self.mount), reverse=True):
+            if path and inner.is_relative_to(place):
+                return source and str(PurePosixPath(source, inner.relative_to(place)))
+        return ""
+
+
+def is_container(service: str) -> bool:
+    return "/" in service
+
+
+def in_words(service: str) -> str:
+    """Return how a message names a unit or a container."""
+    return f"the container {service.partition('/')[2]}" if is_container(service) else service
+
+
+def split_look(stdout: str) -> tuple[str, list[Container]]:
+    """Return the part of a look's output that is about the host itself, and the containers."""
+    own, *parts = re.split(r"^(?=container )", stdout, flags=re.M)
+    found = {it.id: it for it in (parse_lines(Container, part) for part in parts)}
+    shared = ((it, found.get(it.network.removeprefix("container:"), it)) for it in found.values())
+    return own, [replace(it, network=net.network, alias=net.alias, published=net.published) for it, net in shared]
+
+
+def container_of(address: str, pid: int, containers: Sequence[Container], is_hosts_address: bool) -> Container | None:
+    """Return the one container that runs the server with this address and PID; ``None`` unless that is certain.
+
+    Most servers in containers report PID 1, so the address decides. Unless it ``is_hosts_address``, it must be one of the
+    container's own.
+    """
+    host, port = host_part(address), address.rpartition(":")[2]
+    servers = [(it, ports) for it in containers for _pid, own, *ports in map(str.split, it.server) if own == str(pid)]
+    direct = [it for it, ports in servers if port in ports and host in (*it.alias, it.container.partition("/")[2])]
+    on_host = [(it, "") for it, ports in servers if port in ports and it.network == "host"]
+    on_host += [
+        (it, "".join(bound))
+        for it, ports in servers
+        for inner, outer, *bound in map(str.split, it.published)
+        if outer == port and inner.removesuffix("/tcp") in ports
+    ]
+    exact = [it for it, bound in on_host if bound == host]
+    reachable = [it for it, bound in on_host if not (bound and is_loopback(bound))]
+    found = set(direct or (exact or reachable) * is_hosts_address)
+    return found.pop() if len(found) == 1 else None

@@ -1,0 +1,153 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A rolling restart restarts each server's container, or the unit that owns it, and nothing else."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from integration.hosts.test_second_master import no_write_is_lost
+from integration.hosts.test_units import ONLY_B, plan_of, roll
+
+from lab.hosts.container_site import DOCKER, DOCKER_WITH_PORTS, IMAGE, NODE, QUADLETS, ContainerSite
+from lab.runners.manual_pages import code_blocks
+
+CONTAINERS = "restarts the container node, the container sentinel"
+
+
+def restarted_since(site, before):
+    now = site.start_times()
+    assert now.keys() == before.keys()
+    return {key for key in before if now[key] != before[key]}
+
+
+def servers_of(*hosts):
+    return {(host.name, name) for host in hosts for name in ("node", "sentinel")}
+
+
+def guide_file(name):
+    (text,) = (
+        it.text for it in code_blocks() if it.page == "docs/guides/containers.md" and it.text.startswith(f"# {name}")
+    )
+    return text
+
+
+@pytest.mark.parametrize(
+    ("engine", "mounts_file", "plan"),
+    [
+        pytest.param(DOCKER_WITH_PORTS, False, CONTAINERS, marks=pytest.mark.ci, id="published ports"),
+        pytest.param(DOCKER, True, CONTAINERS, id="the host's network, and a read-only file"),
+        pytest.param(QUADLETS, False, "restarts node, sentinel", marks=pytest.mark.ci, id="Quadlets"),
+        pytest.param(QUADLETS, True, "restarts node, sentinel", id="Quadlets, and a read-only file"),
+    ],
+)
+def test_restart_touches_only_the_servers_containers_and_keeps_the_edit_of_a_mounted_file(
+    workspace, engine, mounts_file, plan
+):
+    with ContainerSite(workspace, engine, mounts_file=mounts_file) as site:
+        for host in site.hosts:
+            host.run(f"echo 'timeout 777' >>{NODE.config_file}")
+        before = site.start_times()
+        with no_write_is_lost(site):
+            run = roll(site, "restart")
+            assert run.succeeded, run.stdout
+        assert f"redis-b: has no master now; {plan}" in plan_of(run)
+        assert "Warning: " not in plan_of(run)
+        assert restarted_since(site, before) == servers_of(*site.hosts)
+        assert [site.command(host, 6379, "CONFIG", "GET", "timeout")[1] for host in site.hosts] == ["777"] * 3
+        assert [host.run("ls /srv/node | grep redis_ha", check=False) for host in site.hosts] == [""] * 3
+
+
+@pytest.mark.parametrize("engine", [DOCKER, QUADLETS], ids=["Docker", "Quadlets"])
+def test_node_whose_last_save_outlasts_the_engines_patience_is_not_killed(workspace, engine):
+    with ContainerSite(workspace, engine, node_config=["save 3600 1", "enable-debug-command yes"]) as site:
+        site.command(site.a, 6379, "MSET", *(f"key-{number // 2}" for number in range(30)))
+        site.command(site.a, 6379, "WAIT", "2", "5000")
+        site.command(site.b, 6379, "CONFIG", "SET", "rdb-key-save-delay", "999999")
+        run = roll(site, "restart", **ONLY_B)
+        assert (run.succeeded, "has not stopped yet, and is saving its data" in run.stdout) == (True, True), run.stdout
+        assert site.b.run("ls /srv/node | grep temp-", check=False) == "", "a killed save leaves its file"
+
+
+@pytest.mark.parametrize("engine", [DOCKER, QUADLETS], ids=["Docker", "Quadlets"])
+def test_container_that_does_not_start_is_explained_and_started_by_the_resumed_run(workspace, engine):
+    with ContainerSite(workspace, engine) as site:
+        site.b.run(f"echo 'requirepass never-given too-many' >>{NODE.config_file}")
+        site.b.run("docker update --restart no node", check=False)
+        stopped = roll(site, "restart", **ONLY_B)
+        assert f"{site.b.address}:6379 is down" in stopped.message, stopped.stdout
+        assert ("that line sets requirepass" in stopped.message, "never-given" in stopped.stdout) == (True, False)
+        site.b.run(f"sed -i /never-given/d {NODE.config_file}")
+        resumed = roll(site, "restart", **ONLY_B)
+        assert resumed.succeeded, resumed.stdout
+
+
+def test_new_image_of_a_quadlet_takes_effect(workspace):
+    with ContainerSite(workspace, QUADLETS) as site:
+        site.b.run(f"podman tag {IMAGE} localhost/redis:2; sed -i s/redis:1/redis:2/ /etc/containers/systemd/*")
+        run = roll(site, "restart", **ONLY_B)
+        assert (run.succeeded, "; reloads systemd; restarts node" in plan_of(run)) == (True, True), run.stdout
+        assert site.b.run("podman inspect -f '{{.ImageName}}' node sentinel").split() == ["localhost/redis:2"] * 2
+
+
+def test_plan_says_why_it_will_not_restart_or_upgrade_a_container(workspace):
+    with ContainerSite(workspace, DOCKER) as site:
+        again = "--name node --user 999:999 --network host -v /srv/node:/data"
+        site.b.run(
+            f"docker rm -f node; docker run -d {again} {IMAGE} sh -c 'sleep 900 & redis-server /data/redis.conf'"
+        )
+        site.c.run(f"docker rm -f node; docker run -d --rm {again} {IMAGE} redis-server /data/redis.conf")
+        site.wait_until_healthy()
+        refusal = roll(site, "restart", check=True).message
+        assert "On redis-b, the server on port 6379 runs in the container node, which also runs sleep." in refusal
+        assert (
+            "On redis-c, the server on port 6379 runs in the container node, which is removed when it stops" in refusal
+        )
+        assert "runs in the container sentinel, which no package upgrades" in roll(site, "upgrade", check=True).message
+        assert "On redis-b, redis-c, the server on port 6379 may not start after the reboot" in plan_of(
+            roll(site, "reboot", check=True)
+        )
+
+
+def test_unit_that_runs_docker_is_restarted_instead_of_its_container(workspace):
+    with ContainerSite(workspace, DOCKER) as site:
+        run = f"/usr/bin/docker run --rm --name node --user 999:999 --network host -v /srv/node:/data {IMAGE} redis-server /data/redis.conf"
+        site.b.write("/etc/systemd/system/store.service", f"[Service]\nExecStart={run}\n")
+        site.b.run("docker rm -f node; systemctl start store")
+        site.wait_until_healthy()
+        before = site.start_times()
+        done = roll(site, "restart", **ONLY_B)
+        assert (done.succeeded, "restarts store, the container sentinel" in plan_of(done)) == (True, True), done.stdout
+        assert (restarted_since(site, before), site.b.run("systemctl is-active store")) == (
+            servers_of(site.b),
+            "active",
+        )
+
+
+def test_task_file_of_the_guide_changes_the_image_of_a_compose_project(workspace):
+    def service(name, command):
+        place = {"network_mode": "host", "user": "999:999", "volumes": [f"/srv/{name}:/data"]}
+        return {"image": "localhost/redis:${REDIS_TAG}", "container_name": name, "command": command, **place}
+
+    services = {"node": service("node", "redis-server /data/redis.conf")}
+    services["sentinel"] = service("sentinel", "redis-server /data/sentinel.conf --sentinel")
+    with ContainerSite(workspace, DOCKER) as site:
+        site.a.write("/srv/redis/compose.yml", json.dumps({"services": services}))
+        # Debian 12 has only the first version of Compose, which is no plugin.
+        site.a.write(
+            "/usr/local/bin/docker",
+            '#!/bin/sh\n[ "$1" != compose ] || { shift; exec docker-compose "$@"; }\nexec /usr/bin/docker "$@"\n',
+            mode=0o755,
+        )
+        site.a.write("/srv/redis/.env", "REDIS_TAG=1\n")
+        assert site.run("redis_ha.sentinel.failover", {"master_name": "mymaster", "avoid": site.a.address}).succeeded
+        site.a.run(
+            f"docker tag {IMAGE} localhost/redis:2; docker stop node sentinel; docker rm node sentinel; cd /srv/redis; docker compose up -d"
+        )
+        site.wait_until_healthy()
+        (site.project / "image.yml").write_text(guide_file("image.yml"))
+        run = roll(site, str(site.project / "image.yml"), rolling_hosts="redis-a", redis_tag="2")
+        assert run.succeeded, run.stdout
+        assert site.a.run("docker inspect -f '{{.Config.Image}}' node sentinel").split() == ["localhost/redis:2"] * 2

@@ -1,0 +1,121 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""When a server does not come back, the run names the cause in the server's or systemd's words, and shows no secret."""
+
+from __future__ import annotations
+
+import pytest
+from integration.hosts.test_units import ONLY_B, ROLLING, plan_of, roll
+
+from lab.hosts.site import Site
+
+DROP_IN = "/etc/systemd/system/redis-server.service.d/lab.conf"
+RESTART_TASK = "- ansible.builtin.service: {name: redis-server, state: restarted}\n  become: true\n"
+
+
+@pytest.fixture
+def site(workspace):
+    with Site(workspace) as made:
+        yield made
+
+
+@pytest.mark.ci
+def test_bad_line_is_told_once_without_its_secret_and_the_mended_run_resumes(site):
+    site.b.run("echo 'requirepass never-given too-many' >>/etc/redis/redis.conf")
+    number = site.b.run("wc -l </etc/redis/redis.conf")
+    stopped = site.run(ROLLING, {"rolling_maintenance_tasks": "restart", "rolling_cordon": True, **ONLY_B}, verbosity=3)
+    assert f"{site.b.address}:6379 is down: redis-server has failed" in stopped.message, stopped.stdout
+    assert "that line sets requirepass\n    wrong number of arguments" in stopped.message
+    assert abs(int(stopped.message.split("at line ")[1].split()[0]) - int(number)) <= 1
+    assert "The run has left its cordon, which resuming removes." in stopped.message
+    for text in (stopped.stdout, str(stopped.artifacts), (site.project / "rolling.json").read_text()):
+        assert ("never-given" in text, "journalctl -xe" in text) == (False, False)
+    assert (stopped.artifacts["redis_ha_rolling"]["failed"], stopped.artifacts["redis_ha_rolling"]["changed"]) == (
+        True,
+        True,
+    )
+
+    site.b.run(
+        "sed -i 's/^requirepass never.*/aclfile \\/etc\\/missing.acl/' /etc/redis/redis.conf; systemctl reset-failed"
+    )
+    again = roll(site, "restart", rolling_cordon=True, **ONLY_B)
+    assert "Error loading ACLs" in again.message, again.stdout
+    assert again.stdout.count("Error loading ACLs") <= 3
+
+    site.b.run("sed -i /missing.acl/d /etc/redis/redis.conf; systemctl reset-failed")
+    resumed = roll(site, "restart", rolling_cordon=True, **ONLY_B)
+    assert resumed.succeeded, resumed.stdout
+
+
+def test_node_that_fails_after_a_reboot_ends_the_wait_with_the_cause(site):
+    site.b.run("echo 'unixsocket /run/by-hand/redis.sock' >>/etc/redis/redis.conf; install -d -o redis /run/by-hand")
+    stopped = roll(site, "reboot", **ONLY_B)
+    assert f"{site.b.address}:6379 is down: redis-server has failed" in stopped.message, stopped.stdout
+    assert "Unix socket" in stopped.message
+    assert ("Start it" in stopped.stdout, "Gave up" in stopped.stdout) == (False, False)
+
+
+@pytest.mark.parametrize("own_tasks", [False, True])
+def test_unit_whose_condition_is_not_met_is_named(site, own_tasks):
+    site.b.write(DROP_IN, "[Unit]\nConditionPathExists=/srv/missing\n")
+    (site.project / "own.yml").write_text(RESTART_TASK)
+    site.b.run("systemctl daemon-reload" if own_tasks else "true")
+    stopped = roll(site, str(site.project / "own.yml") if own_tasks else "restart", **ONLY_B)
+    assert "systemd has not started redis-server, because a condition" in stopped.message, stopped.stdout
+    assert "ConditionPathExists=/srv/missing" in stopped.message
+
+
+def test_loading_that_outlasts_the_unit_names_the_limit(workspace):
+    with Site(workspace, node_config=["key-load-delay 900000"]) as site:
+        site.command(site.a, 6379, "MSET", *(f"key-{number // 2}" for number in range(20)))
+        site.b.write(DROP_IN, "[Service]\nTimeoutStartSec=2\nTimeoutStopSec=5\nRestart=no\n")
+        stopped = roll(site, "restart", **ONLY_B)
+        assert "has failed (timeout). If it needs longer to load its data, raise TimeoutStartSec" in stopped.message, (
+            stopped.stdout
+        )
+
+
+def test_aclfile_that_overrides_requirepass_comes_before_the_guesses(workspace):
+    with Site(workspace, password="secret-1") as site:
+        site.b.write("/etc/redis/users.acl", "", owner="redis")
+        site.b.run(
+            "sed -i '/^user /d' /etc/redis/redis.conf; echo 'aclfile /etc/redis/users.acl' >>/etc/redis/redis.conf"
+        )
+        given = {"redis_password": "secret-1", "sentinel_password": "secret-1", "rolling_stall_timeout": 25}
+        stopped = roll(site, "restart", **given, **ONLY_B)
+        cause = (
+            f"while waiting for its servers: {site.b.address}:6379 ignores its requirepass, because it has an aclfile."
+        )
+        assert cause in stopped.message, stopped.stdout
+        assert "secret-1" not in stopped.stdout
+
+
+def test_new_drop_in_takes_effect(site):
+    site.b.write(DROP_IN, "[Service]\nLimitNOFILE=12345\n")
+    run = roll(site, "restart", **ONLY_B)
+    assert (run.succeeded, "; reloads systemd; restarts" in plan_of(run)) == (True, True), run.stdout
+    assert "12345" in site.b.run("grep 'open files' /proc/$(systemctl show --value -p MainPID redis-server)/limits")
+    assert "reloads" not in plan_of(roll(site, "restart", check=True))
+
+
+def test_reboot_warns_of_each_server_that_nothing_starts_until_its_remedy_is_followed(site):
+    site.a.run("systemctl disable redis-server; systemctl enable --runtime redis-server")
+    site.b.run(
+        "systemctl disable redis-server; sed -i '/^.Install/,$d' /lib/systemd/system/redis-server.service; systemctl daemon-reload"
+    )
+    site.c.run(
+        "systemctl disable --now redis-server; runuser -u redis -- redis-server /etc/redis/redis.conf --daemonize yes"
+    )
+    site.wait_until_healthy()
+    plan = plan_of(roll(site, "reboot", check=True))
+    assert "On redis-a, redis-server may not start after the reboot. First run: systemctl enable redis-server." in plan
+    assert (
+        "On redis-b, redis-server may not start after the reboot. First run: systemctl add-wants multi-user.target redis-server."
+        in plan
+    )
+    assert "On redis-c, the server on port 6379 may not start after the reboot" in plan
+    site.a.run("systemctl enable redis-server")
+    site.b.run("systemctl add-wants multi-user.target redis-server")
+    site.c.run("systemctl enable redis-server")
+    assert "Warning" not in plan_of(roll(site, "reboot", check=True))
