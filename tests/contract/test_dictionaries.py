@@ -12,7 +12,13 @@ import pytest
 import yaml
 from ansible_collections.redis_ha.sentinel.plugins.filter.main import INPUT_KEYS, decide
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import own_specs
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling import edits, look, restart, why
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling import (
+    containers,
+    edits,
+    look,
+    restart,
+    why,
+)
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.batch import Batch
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.steps import ALWAYS, STAGES, Steps
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import OPTIONAL_KEYS
@@ -33,7 +39,7 @@ WINDOWS = {
     "forget/approve __window": "role guard plan",
     "forget/main __forget_window": f"{RUN} failure summary notes changed has_plan artifact",
     "move_back/main __move_back_run": RUN,
-    "move_back/main __move_back_window": "results topology failure has_shown_masters artifact",
+    "move_back/main __move_back_window": "results topology failure has_shown_masters is_one_way artifact",
     "recover/main __recover_run": f"{RUN} only_plans",
     "replace_host/main __replace_host_run": RUN,
     "replace_host/steps __replace_host_so_far": "summary can_resume",
@@ -73,7 +79,7 @@ INLINE = {
     "precheck": "error, failed",
     "recover": "artifact, masters",
     "replace_host": "failed",
-    "rolling": "failure, looks answers, maintained, msg, msg error, options",
+    "rolling": "answers, failure, looks answers, maintained, msg, msg error, options",
 }
 """The keys of the dictionaries that stand inside a template."""
 
@@ -154,7 +160,10 @@ def test_run_with_a_misspelt_key_fails_and_names_it():
 def test_rolling_role_names_every_step_and_no_other():
     named = set(", ".join(re.findall(r"steps: \[(.*)\]", ROLLING_TASKS)).split(", "))
     steps = {name.removeprefix("step_") for name in dir(Steps) if name.startswith("step_")}
-    assert (named - {"look", "restart", "stop"}, set(ALWAYS) - steps) == (steps, set())
+    assert (named - {"look", "upgrade", "restart", "await_start", "explain", "stop"}, set(ALWAYS) - steps) == (
+        steps,
+        set(),
+    )
     assert set(re.findall(r"__rolling_stage: (\w+)", ROLLING_TASKS)) - set(STAGES) == {"failure"}
 
 
@@ -169,4 +178,12 @@ def test_rolling_role_names_every_step_and_no_other():
 )
 def test_each_word_that_a_script_prints_has_a_field(script, kind, others):
     text = (ROLES / f"rolling/files/redis_ha_{script}.sh").read_text()
-    assert set(re.findall(r"""(?:echo "|print "|printf ')([a-z_]+)[ "]""", text)) == {*kind.__annotations__, *others}
+    assert set(re.findall(r"""(?:echo "|print "|printf ')([a-z_]+)[ "]""", text)) == {
+        *kind.__annotations__,
+        *others,
+    } - {"elsewhere"}
+
+
+def test_script_for_containers_prints_a_word_for_each_field():
+    words = set(re.findall(r"[a-z_]+", (ROLES / "rolling/files/redis_ha_containers.sh").read_text()))
+    assert words >= {*containers.Container.__annotations__, "elsewhere"} - {"guest"}

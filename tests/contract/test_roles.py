@@ -611,8 +611,8 @@ def test_awx_setup_has_job_template_and_survey_for_every_playbook() -> None:
     assert {template["playbook"] for template in templates} == {f"{name}.yml" for name in TEMPLATES}
     assert {template["survey"] for template in templates} == set(TEMPLATES)
     on_hosts = play["vars"]["awx_setup_hosts_job_templates"]
-    assert {template["playbook"] for template in on_hosts} == {f"{name}.yml" for name in ON_HOSTS}
-    assert {template["survey"] for template in on_hosts} == set(ON_HOSTS)
+    assert {template["playbook"] for template in on_hosts} == {f"{name}.yml" for name in (*ON_HOSTS, "move_back")}
+    assert {template["survey"] for template in on_hosts} == {*ON_HOSTS, "move_back"}
     assert all(template["on_hosts"] for template in on_hosts)
     on_deployments = play["vars"]["awx_setup_deployments_job_templates"]
     assert [template["playbook"] for template in on_deployments] == [f"{name}.yml" for name in DEPLOYMENTS]

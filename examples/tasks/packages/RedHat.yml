@@ -7,7 +7,7 @@
 ---
 # Only at the start of the run, so that all hosts get the same versions. update_cache keeps lists that have not expired.
 - name: Refresh the package lists
-  ansible.builtin.command: dnf makecache --refresh # noqa: command-instead-of-module
+  ansible.builtin.command: dnf makecache --refresh # noqa: command-instead-of-module - the module cannot force that
   changed_when: false
   when: not install_upgrades
 

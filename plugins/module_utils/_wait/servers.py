@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -34,6 +34,7 @@ ERRORS: dict[str, str] = {Verdict.STALLED: "servers_stalled", Verdict.TIMED_OUT:
 MAX_SHOWN = 3
 """The maximum number of unmet conditions shown in one progress line."""
 _UNSEEN = "is a Sentinel that does not see"
+_SEEING = (_UNSEEN, "is a Sentinel that cannot log in")
 _SECONDS = re.compile(r", and no Sentinel that answers has reached it for \d+ s|[\d.]+ m?s\b")
 
 SILENT = f"{ACCESS_REMEDY} If maintenance tasks have run on its host, check those first."
@@ -249,7 +250,7 @@ def _among(snapshot: Snapshot, address: Address, others: Iterable[Address]) -> b
     return any(snapshot.same(address, other) for other in others)
 
 
-def progress_token(snapshots: Mapping[str, Snapshot], rows: Iterable[Missing]) -> str:
+def progress_token(snapshots: Mapping[str, Snapshot], rows: Sequence[Missing]) -> str:
     """Return a string that changes only when an awaited server makes progress. It is used to detect a stall."""
     # Only nodes that are still awaited enter the token, so no lag is tolerated here.
     nodes = {
@@ -257,6 +258,9 @@ def progress_token(snapshots: Mapping[str, Snapshot], rows: Iterable[Missing]) -
         for name, snapshot in snapshots.items()
         for node in snapshot.nodes
     }
+    # How the Sentinels see a node that is not back may flicker for ever.
+    stuck = {row.master_name for row in rows if (row.master_name, row.server) in nodes}
+    rows = [row for row in rows if row.master_name not in stuck or not row.detail.startswith(_SEEING)]
     return " | ".join(
         f"{row.master_name} {row.server} {nodes.get((row.master_name, row.server), row.server and row.detail)}"
         for row in rows

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import functools
 import os
+import re
 import time
 import zlib
 from collections.abc import Mapping, Sequence
@@ -86,9 +87,22 @@ class OwnHostAction(WindowAction):
         look = parse(Look, seen)
         if unowned := not look.msg and packages.servers_without_package(look):
             return {"failed": True, "msg": no_package_message(look, unowned)}
-        if failure := _failure(look) or self._refresh_lists():
+        if failure := _failure(look):
             return failure
+        if (refreshed := self._refresh_lists()).get("failed"):
+            return refreshed
+        if (installed := self._install(look)).get("failed"):
+            return installed
+        if skipped := re.search("Ignoring repositories: (.*)", refreshed.get("stderr", "")):
+            text = f"dnf could not read these repositories, which may have a newer version: {skipped[1]}."
+            if not installed["changed"]:
+                return {"failed": True, "msg": f"Nothing was installed, and {text} Repair or disable them."}
+            self.terminal.show(f"Warning: On {self.variables['inventory_hostname']}, {text}")
+        return {**seen, **installed}
+
+    def _install(self, look: Look) -> dict[str, Any]:
         own, others = packages.installs(look)
+        is_changed = False
         # The servers' packages would restart their services, and wait for ever for a node that cannot stop.
         # SYSTEMD_OFFLINE makes systemctl ignore them. Unlike a policy-rc.d, it leaves nothing behind if the run is killed.
         # They come first, so that a restart by another package, or by needrestart, is the only one that is needed.
@@ -96,11 +110,12 @@ class OwnHostAction(WindowAction):
             arguments = {"name": names, "state": "latest"}
             result = self.run_action("ansible.legacy.package", arguments, environment) if names else {}
             if result.get("failed"):
-                return result
+                # dnf has the causes apart from its message.
+                return {**result, "msg": ". ".join(map(str, [result.get("msg"), *result.get("failures", ())]))}
             if result.get("changed") and look.facts.systemd:
                 self._run_script("redis_ha_restart.sh", ["reload"])
-            seen["changed"] = seen.get("changed") or result.get("changed", False)
-        return seen
+            is_changed = is_changed or bool(result.get("changed"))
+        return {"changed": is_changed}
 
     def restart(self) -> dict[str, Any]:
         """Restart the host's services, apart from those that have restarted on the new programs during the upgrade."""
@@ -127,7 +142,7 @@ class OwnHostAction(WindowAction):
     def await_start(self, down_since_s: float) -> dict[str, Any]:
         """Wait while systemd is starting a server of the host, and return the fields of a ``Why``."""
         is_told = False
-        for waited_s in polling_loop(Clock(), _LOOK_AGAIN_S, self.options["stall_timeout"]):
+        for _waited_s in polling_loop(Clock(), _LOOK_AGAIN_S, self.options["stall_timeout"]):
             found = self._why(down_since_s)
             # If the run stops now, its last message has the causes.
             if found.causes and not (is_told or found.given_up):
@@ -135,13 +150,15 @@ class OwnHostAction(WindowAction):
                 is_told = True
             if found.given_up or not found.is_starting:
                 break
-            if not waited_s:
-                self.terminal.show(f"{self.variables['inventory_hostname']}: waiting for systemd to start a server")
         return asdict(found)
 
     def explain(self, down_since_s: float) -> dict[str, Any]:
         """Return the fields of a ``Why``. It has no cause unless the run has stopped while its servers were away."""
-        return asdict(self._why(down_since_s))
+        # systemd tries a few times within a second or two before it gives up.
+        for _waited_s in polling_loop(Clock(), 1.0, _LOOK_AGAIN_S):
+            if not (found := self._why(down_since_s)).is_starting:
+                break
+        return asdict(found)
 
     def _why(self, down_since_s: float) -> why.Why:
         look, stdout = self._planned, ""
@@ -162,16 +179,16 @@ class OwnHostAction(WindowAction):
         return {**settings, **(self._ask_host(settings, self._planned) if parse(Look, settings).needs_host else {})}
 
     def _refresh_lists(self) -> dict[str, Any]:
-        """Make the package manager read its repositories anew. Return the result only if that has failed."""
+        """Make the package manager read its repositories anew."""
         manager = self.variables["ansible_facts"].get("pkg_mgr")
         result = {}
         if manager == "apt":
             result = self._execute_module("ansible.legacy.apt", {"update_cache": True}, task_vars=self.variables)
         elif manager in ("dnf", "dnf5"):
             # The module's update_cache keeps lists that have not expired, by default for two days.
-            options = {"argv": [manager, "--quiet", "makecache", "--refresh"]}
+            options = {"argv": ["env", "LC_ALL=C", manager, "makecache", "--refresh"]}
             result = self._execute_module("ansible.legacy.command", options, task_vars=self.variables)
-        return dict(result) if result.get("failed") else {}
+        return dict(result)
 
     def _restart(self, name: str, look: Look, awaited: Sequence[str], is_new: bool) -> str:
         """Restart a unit, a container or another service, and return why that has failed; empty if it has not."""
@@ -188,10 +205,12 @@ class OwnHostAction(WindowAction):
 
         main = look.facts.main.get(name, "")
         if container := next((it for it in look.containers.values() if it.service == look.unit_of(name)), None):
-            first = main if container.owner else container.pid
-            return run(container.container, container.server_pid, "stop", "stopping") or run(
-                name, first, "start", "wait"
-            )
+            cause = run(container.container, container.server_pid, "stop", "stopping")
+            cause = cause or run(name, main if container.owner else container.pid, "start", "wait")
+            if container.dependent and not cause:
+                # systemd stops a unit that is bound to one whose process has ended.
+                self._run_script("redis_ha_restart.sh", ["revive", *container.dependent])
+            return cause
         return run(name, main, "start" if is_container(name) else "restart", "wait")
 
     def _restart_service(self, name: str) -> str:

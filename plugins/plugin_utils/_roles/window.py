@@ -226,7 +226,9 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
         *cost(moves, is_open_ended, window.has_unsure_roles),
         *packages.sentences(window.packages, window.installed, window.done),
         *servers.sentences(window.servers, window.done),
-        servers.unlike_builds(window.servers, window.done) if window.maintenance == "upgrade" else "",
+        servers.unlike_builds(window.servers, window.done) or packages.unlike_versions(window.installed, window.done)
+        if window.maintenance == "upgrade"
+        else "",
         window.postscript,
         *(f"Note: {note.removesuffix('.')}." for note in window.notes),
     )

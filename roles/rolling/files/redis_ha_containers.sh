@@ -4,10 +4,10 @@
 # The part of redis_ha_look.sh that asks Docker and Podman. The role sends both as one script.
 # It prints "container ENGINE/NAME" for each container that runs, and then lines of the form "WORD VALUE".
 
-# Never the whole output of inspect, which has the containers' passwords.
-# shellcheck disable=SC2016 # This is a template of Go.
+# Never the whole output of inspect, which has the containers' passwords. The variables are Go's.
+# shellcheck disable=SC2016
 FORMAT='name {{.Name}}
-id {{.Id}}
+id {{.ID}}
 pid {{.State.Pid}}
 network {{.HostConfig.NetworkMode}}
 policy {{.HostConfig.RestartPolicy.Name}}
@@ -36,9 +36,17 @@ owner_of() {
     done | head -n 1
 }
 
+ask_owner_unit() {
+    [ -n "$1" ] || return 0
+    echo "owner $1"
+    systemctl list-dependencies --reverse --all --plain -- "$1" | awk 'NR > 1 && $NF ~ /\.service$/ { print $NF }' | sort -u | while read -r unit; do
+        if systemctl is-active --quiet -- "$unit"; then echo "dependent ${unit%.service}"; fi
+    done
+}
+
 # The ports on which a process listens. Without root, only its title shows one.
 ports_of() {
-    tr '\0' ' ' <"/proc/$1/cmdline" | sed -n 's/^[^ ]* [^ ]*:\([0-9]*\) .*/\1/p'
+    tr '\0' '\n' <"/proc/$1/cmdline" | awk 'NR == 1 { print $0 " " }' | sed -n 's/^[^ ]* [^ ]*:\([0-9]*\) .*/\1/p'
     { find "/proc/$1/fd" -lname 'socket:*' -exec readlink {} + | tr -dc '0-9\n'; cat "/proc/$1/net/tcp" "/proc/$1/net/tcp6"; } |
         awk 'NF == 1 { own[$1] } $4 == "0A" && $10 in own { sub(/.*:/, "", $2); print $2 }' | while read -r port; do printf '%d\n' "0x$port"; done
 }
@@ -59,7 +67,8 @@ ask_processes() {
 }
 
 ask_engine() {
-    # shellcheck disable=SC2046 # Ids have no spaces.
+    # Ids have no spaces.
+    # shellcheck disable=SC2046
     set -- "$1" $(timeout 20 "$1" ps -q)
     engine=$1
     shift
@@ -69,7 +78,7 @@ ask_engine() {
             id | network | policy | removes | alias | published) echo "$word $value" ;;
             mount) echo "mount ${value%%|*}|$(readlink -f "${value#*|}")" ;;
             label) case $value in com.docker.swarm.service.id) echo "manager Swarm" ;; io.kubernetes.pod.name) echo "manager Kubernetes" ;; esac ;;
-            pid) echo "pid $value" && ask_processes "$value" && echo "owner $(owner_of "$name" "$value")" ;;
+            pid) echo "pid $value" && ask_processes "$value" && ask_owner_unit "$(owner_of "$name" "$value")" ;;
         esac
     done
 }

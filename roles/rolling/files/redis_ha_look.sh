@@ -153,6 +153,7 @@ while [ $# -ge 2 ]; do
     "ask_$1" "$2"
     shift 2
 done
-# shellcheck disable=SC2086 # Names of packages have no spaces.
+# Names of packages have no spaces.
+# shellcheck disable=SC2086
 [ -z "$packages" ] || ask_versions $packages
 [ -z "$has_containers" ] || ask_containers

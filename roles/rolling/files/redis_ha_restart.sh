@@ -6,7 +6,7 @@
 #     sh -s -- restart|wait|aof UNIT PID [AWAITED]... <redis_ha_restart.sh
 #     sh -s -- stop|stopping ENGINE/NAME PID <redis_ha_restart.sh
 #     sh -s -- start UNIT|ENGINE/NAME PID <redis_ha_restart.sh
-#     sh -s -- reload <redis_ha_restart.sh
+#     sh -s -- reload | revive UNIT... <redis_ha_restart.sh
 # "aof" only waits until the server has written its append-only file.
 # An engine kills a server that is still saving after 10 s. So "stop" ends the server in a container by its PID, and
 # "stopping" waits for that again. "start" then gets the PID of the unit's or the container's first process.
@@ -14,6 +14,7 @@
 # It prints "done", "failed MESSAGE", or where the unit stands, in lines of the form "WORD VALUE".
 export LC_ALL=C
 if [ "$1" = reload ]; then exec systemctl daemon-reload; fi
+if [ "$1" = revive ]; then shift && exec systemctl start --no-block -- "$@"; fi
 
 property() { systemctl show -p "$1" -- "$unit" | sed "s/^$1=//"; }
 is_stopping_server() { [ "$(property SubState)" = stop-sigterm ] && grep -aqE '^[^ ]*(redis|valkey)' "/proc/$pid/comm"; }

@@ -44,7 +44,8 @@ without_secrets() {
     sed -E -e "/^>>> /{s/^>>> '(($DIRECTIVES)[ ']|(($FAMILIES)-[a-z-]+) ).*/that line sets \\2\\3/; t" -e 'd;}' \
         -e "/[Uu]ser|ACL/!s/'(\\/[A-Za-z0-9_.\\/@-]*|yes|no)'/\\1/g" \
         -e "s/(^|[^A-Za-z])['\"].*['\"]/\\1(hidden)/; s/(^|[^A-Za-z])['\"].*/\\1(hidden)/" \
-        -e 's/(requirepass|masterauth|primaryauth|-pass|--user| -a|(PASS|AUTH|KEY|SECRET|TOKEN)[A-Z_]*)[ =].*/\1 (hidden)/' \
+        -e 's/(requirepass|masterauth|primaryauth|-pass|--user| -a)[ =].*/\1 (hidden)/' \
+        -e 's/((PASS|AUTH|KEY|SECRET|TOKEN)[A-Z_]*)=.*/\1 (hidden)/' \
         -e 's/[0-9a-fA-F]{64}/(hidden)/g; s|://[^/ ]*@|://(hidden)@|'
 }
 

@@ -28,27 +28,19 @@
 
     - name: Check that the deployment can do without the host
       redis_ha.sentinel.rolling_steps:
-        steps: [check]
+        steps: [check, copy_without_hook]
       throttle: 1
       delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
       register: __rolling_visit
 
     - name: Go on to rolling_before_tasks
-      ansible.builtin.include_tasks: redis_ha_hook.yml
+      ansible.builtin.include_tasks: redis_ha_before.yml
       vars:
         __rolling_stage: before
       when: __rolling_options.before_tasks | length > 0
 
     # A switchover rewrites redis.conf, which would erase the edits that are waiting for the restart.
-    - name: Find the configuration files to copy
-      redis_ha.sentinel.rolling_steps:
-        steps: [copy_to_drain]
-      throttle: 1
-      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
-      become: false
-      register: __rolling_visit
-
     - name: Copy redis.conf, or only make sure that it names the master
       ansible.builtin.import_tasks: redis_ha_edits.yml
       vars:
@@ -90,15 +82,12 @@
       become: false
       register: __rolling_visit
 
-    - name: Find out why a server is late
-      ansible.builtin.include_tasks: redis_ha_late.yml
-      when: __rolling_visit.is_late
-
+    # If a server is late, redis_ha_late.yml asks its host why and finishes the wait, before it goes on to your tasks.
     - name: Go on to rolling_after_tasks
-      ansible.builtin.include_tasks: redis_ha_hook.yml
+      ansible.builtin.include_tasks: redis_ha_{{ 'late' if __rolling_visit.is_late | default(false) else 'hook' }}.yml
       vars:
         __rolling_stage: after
-      when: __rolling_options.after_tasks | length > 0
+      when: __rolling_visit.is_late or __rolling_options.after_tasks | length > 0
 
     - name: Note which servers were restarted, and check that the replicas can take over
       redis_ha.sentinel.rolling_steps:

@@ -18,3 +18,7 @@
   delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
   register: __rolling_visit
+
+- name: Go on to rolling_after_tasks
+  ansible.builtin.include_tasks: redis_ha_hook.yml
+  when: __rolling_options.after_tasks | length > 0

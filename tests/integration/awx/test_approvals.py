@@ -12,9 +12,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from integration.roles.test_rolling_keeps import site_of
 
 from lab import Deployment, Process
-from lab.awx.jobs import Workflow, api_launch_variables
+from lab.awx.jobs import WORKFLOWS, Workflow, api_launch_variables
 from lab.releases.records import HOSTS, inventory_for_examples
 from lab.runners.modules import run_module
 from lab.runners.playbooks import PlaybookRun, Workspace
@@ -243,3 +244,21 @@ def test_printed_survey_answers_undo_failback_between_nodes_on_same_host(workspa
             "move_back.yml", api_launch_variables("move_back", **dict(it.split("=", 1) for it in printed.split()))
         )
         assert (run.succeeded, one_host.master()) == (True, master), run.stdout
+
+
+def test_failback_of_a_rolling_job_is_a_workflow_on_the_same_inventory_and_its_artifact_is_true(workspace, tmp_path):
+    with site_of(workspace, tmp_path) as site:
+        master, given = site.nodes[0], {"rolling_hosts": "redis-1", "awx_job_id": 7}
+        run = site.roll(**given)
+        artifact = run.artifacts["redis_ha_rolling"]
+        assert (artifact["failed"], artifact["changed"]) == (False, True), run.stdout
+        assert "Warning: AWX may delete the state file" in run.stdout
+        (name, printed) = re.findall(r"failback  In AWX, launch (.*) with ([^\"\r\n]*)", run.stdout)[0]
+        assert "awx_setup_hosts_inventory" in WORKFLOWS[name]["inventory"]
+        workflow = Workflow(name, workspace, {}, **dict(it.split("=", 1) for it in printed.split()))
+        for node in ("plan", "failback"):
+            (job,) = workflow.run(node)
+            assert job.succeeded, job.stdout
+        assert site.deployment.master() is master
+        again = site.roll(rolling_give_back=True, **given)
+        assert (again.succeeded, "failback  " in again.stdout) == (True, False), again.stdout

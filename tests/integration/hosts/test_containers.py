@@ -84,12 +84,19 @@ def test_container_that_does_not_start_is_explained_and_started_by_the_resumed_r
         assert resumed.succeeded, resumed.stdout
 
 
-def test_new_image_of_a_quadlet_takes_effect(workspace):
+def test_new_image_of_a_quadlet_takes_effect_and_a_unit_that_is_bound_to_it_runs_on(workspace):
     with ContainerSite(workspace, QUADLETS) as site:
-        site.b.run(f"podman tag {IMAGE} localhost/redis:2; sed -i s/redis:1/redis:2/ /etc/containers/systemd/*")
+        site.b.run(
+            f"podman tag {IMAGE} localhost/redis:2; sed -i s/redis:1/redis:2/ /etc/containers/systemd/*.container"
+        )
+        site.b.run("sed -i /^Restart=/d /etc/containers/systemd/node.container")
+        app = "[Unit]\nBindsTo=node.service\nAfter=node.service\n[Service]\nExecStart=sleep 900\n"
+        site.b.write("/etc/systemd/system/app.service", app)
+        site.b.run("systemctl start app")
         run = roll(site, "restart", **ONLY_B)
         assert (run.succeeded, "; reloads systemd; restarts node" in plan_of(run)) == (True, True), run.stdout
         assert site.b.run("podman inspect -f '{{.ImageName}}' node sentinel").split() == ["localhost/redis:2"] * 2
+        assert ("dependent units app" in plan_of(run), site.b.run("systemctl is-active app")) == (True, "active")
 
 
 def test_plan_says_why_it_will_not_restart_or_upgrade_a_container(workspace):

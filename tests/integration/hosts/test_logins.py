@@ -82,7 +82,7 @@ def test_restricted_key_in_the_variables_of_ungrouped_hosts_runs(site):
         site.b.write(KEYS, keys)
     assert run.succeeded, run.stdout
     assert restarted_hosts(site, before) == ["redis-b"]
-    assert "redis-b: keeps any pending edits" in plan_of(run)
+    assert "cannot keep pending edits" not in plan_of(run)
 
 
 @pytest.mark.usefixtures("without_sudo")

@@ -55,7 +55,7 @@ def test_upgrade_with_dnf_installs_a_fix_that_the_hosts_lists_do_not_know_yet(wo
         run = upgrade_under_load(site)
         assert "redis-b: has no master now; upgrades redis (7.0.15-1.el9, nothing newer in" in plan_of(run)
         assert "upgrades redis from 7.0.15-1.el9 to 7.0.15-2.el9; restarts redis, redis-sentinel" in plan_of(run)
-        assert "On redis-b, redis-c, redis-a, redis 7.0.15-2.el9 was installed, instead of 7.0.15-1.el9." in run.stdout
+        assert "On redis-b, redis-c, redis-a: redis 7.0.15-2.el9 was installed, instead of 7.0.15-1.el9." in run.stdout
         assert {host.run("rpm -q --qf %{RELEASE} redis") for host in site.hosts} == {"2.el9"}
 
 
@@ -71,6 +71,15 @@ def test_host_without_the_fix_says_so_and_the_summary_warns_of_different_builds(
         assert set(starts_since(site, before).values()) == {1}
         assert "redis-c: nothing new was installed for redis (7.0.15-1.el9)" in run.stdout
         assert "Warning: the servers run different builds" in run.stdout
+
+
+def test_repository_that_dnf_skips_is_not_taken_for_nothing_new(workspace):
+    with Site(workspace, DNF) as site:
+        site.b.run("ln -sfn missing /srv/rpm/published")
+        stopped = roll(site, "upgrade", **ONLY_B)
+        assert "dnf could not read these repositories, which may have a newer version: lab." in stopped.message
+        site.b.run("ln -sfn 2 /srv/rpm/published")
+        assert "redis-b: redis 7.0.15-2.el9 was installed" in roll(site, "upgrade", **ONLY_B).stdout
 
 
 def test_program_of_no_package_is_refused_until_the_packages_are_named(workspace):

@@ -30,7 +30,7 @@ def test_bad_line_is_told_once_without_its_secret_and_the_mended_run_resumes(sit
     assert abs(int(stopped.message.split("at line ")[1].split()[0]) - int(number)) <= 1
     assert "The run has left its cordon, which resuming removes." in stopped.message
     for text in (stopped.stdout, str(stopped.artifacts), (site.project / "rolling.json").read_text()):
-        assert ("never-given" in text, "journalctl -xe" in text) == (False, False)
+        assert "never-given" not in text
     assert (stopped.artifacts["redis_ha_rolling"]["failed"], stopped.artifacts["redis_ha_rolling"]["changed"]) == (
         True,
         True,
@@ -42,6 +42,7 @@ def test_bad_line_is_told_once_without_its_secret_and_the_mended_run_resumes(sit
     again = roll(site, "restart", rolling_cordon=True, **ONLY_B)
     assert "Error loading ACLs" in again.message, again.stdout
     assert again.stdout.count("Error loading ACLs") <= 3
+    assert "journalctl" not in again.stdout
 
     site.b.run("sed -i /missing.acl/d /etc/redis/redis.conf; systemctl reset-failed")
     resumed = roll(site, "restart", rolling_cordon=True, **ONLY_B)
@@ -82,12 +83,17 @@ def test_aclfile_that_overrides_requirepass_comes_before_the_guesses(workspace):
         site.b.run(
             "sed -i '/^user /d' /etc/redis/redis.conf; echo 'aclfile /etc/redis/users.acl' >>/etc/redis/redis.conf"
         )
-        given = {"redis_password": "secret-1", "sentinel_password": "secret-1", "rolling_stall_timeout": 25}
+        given = {
+            "redis_password": "secret-1",
+            "sentinel_password": "secret-1",
+            "rolling_stall_timeout": 25,
+            "rolling_timeout": 90,
+        }
         stopped = roll(site, "restart", **given, **ONLY_B)
         cause = (
             f"while waiting for its servers: {site.b.address}:6379 ignores its requirepass, because it has an aclfile."
         )
-        assert cause in stopped.message, stopped.stdout
+        assert (cause in stopped.message, "no progress" in stopped.message) == (True, True), stopped.stdout
         assert "secret-1" not in stopped.stdout
 
 
@@ -119,3 +125,13 @@ def test_reboot_warns_of_each_server_that_nothing_starts_until_its_remedy_is_fol
     site.b.run("systemctl add-wants multi-user.target redis-server")
     site.c.run("systemctl enable redis-server")
     assert "Warning" not in plan_of(roll(site, "reboot", check=True))
+
+
+def test_server_that_is_late_but_returns_still_gets_the_post_check_and_the_last_tasks(site):
+    stop = "systemctl stop redis-server; systemd-run --on-active=26 --timer-property=AccuracySec=1 systemctl start redis-server"
+    (site.project / "own.yml").write_text(f"- ansible.builtin.shell: {stop}\n  become: true\n")
+    (site.project / "after.yml").write_text("- ansible.builtin.import_tasks: inner.yml\n")
+    (site.project / "inner.yml").write_text("- name: The last task\n  ansible.builtin.ping:\n")
+    run = roll(site, str(site.project / "own.yml"), rolling_after_tasks=str(site.project / "after.yml"), **ONLY_B)
+    assert (run.succeeded, "is down: redis-server is stopped." in run.stdout) == (True, True), run.stdout
+    assert run.result("The last task")["ping"] == "pong"

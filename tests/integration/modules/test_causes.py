@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import re
+import socket
 from collections.abc import Iterator
 from typing import Any
 
@@ -243,3 +244,19 @@ def test_remedy_for_frozen_sentinel_does_not_suggest_starting_it(access: dict[st
             assert result["error"] == "sentinel_unreachable", result
             assert ("stalled" if "tls" in access else "DNS") in result["remedy"]
             assert "Start" not in result["remedy"]
+
+
+def test_master_that_runs_a_long_script_is_refused_with_advice_on_that_script(server: str) -> None:
+    with Deployment(server, node_config=["lua-time-limit 100"], down_after_ms=60_000) as deployment:
+        master = deployment.master()
+        with socket.create_connection((master.host, master.port)) as client:
+            client.sendall(b'EVAL "while true do end" 0\r\n')
+            deployment.wait_for(
+                lambda: "BUSY" in str(module("topology_info", deployment)), 30, "the script to run long"
+            )
+            told = str([module("failover", deployment)["msg"], module("status_info", deployment)["masters"]])
+            assert told.count("It is running a long script") >= 2, told
+            assert ("firewall" in told, "If it is dead" in told) == (False, False), told
+            master.command("SCRIPT", "KILL")
+        deployment.wait_ready()
+        assert module("failover", deployment)["outcome"] == "switched"

@@ -72,7 +72,7 @@ def test_documented_play_changes_setting_on_all_nodes_without_losing_writes(
         assert [node.command("INFO", "memory")["maxmemory"] for node in three.nodes()] == [2 * 2**30] * 3
         assert three.nodes()[0].config_path.stat().st_mode & 0o777 == 0o640
         assert list(three.folder.glob("*.redis_ha_*")) == []
-        assert f"redis-1: keeps any pending edits of {three.nodes()[0].config_path}" in run.stdout
+        assert "cannot keep pending edits" not in run.stdout
         assert "a-secret-of-the-file" not in str(run.events)
         assert_sentinel_fails_over(three)
 

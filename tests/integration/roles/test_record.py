@@ -183,7 +183,7 @@ def assert_every_move_is_on_record(workspace, deployment, before, output):
         where[name] = new
     assert where == places(deployment)
     assert {name for name, _old, _new in moves} == set(NAMES)
-    assert f"Every host is done: {A}, {B}. {len(moves)} moves." in output
+    assert f"Every host is done: {A}, {B}.\n{len(moves)} moves." in output
     assert markdown(output).count("| switched |") == len(moves)
     away = {name: place for name, place in before.items() if where[name] != place}
     targets = re.findall(r"^failback .*'(\{\"move_back_targets.*)'$", output, re.MULTILINE)

@@ -260,7 +260,7 @@ def test_refused_drain_restores_config_edits_and_is_not_reported_again_on_resume
         assert "REFUSED" in stopped.stdout
         resumed = site.roll(rolling_hosts="redis-1", rolling_cordon=True)
         assert resumed.succeeded, resumed.stdout
-        assert "Every host is done: redis-1. 1 move." in resumed.stdout
+        assert resumed.artifacts["redis_ha_report"]["headline"].startswith("Every host is done: redis-1. 1 move.")
         assert ("REFUSED" in resumed.stdout, "{{" in resumed.stdout) == (False, False)
 
 

@@ -52,7 +52,7 @@ def test_green_rolling_maintenance(site, snapshot):
     status, output = site.type(command)
     assert transcript(command, status, output, with_tasks=True) == snapshot(extension_class=TextFile)
     progress = re.findall(r"^ +\d+\.\d s  ", output, re.MULTILINE)
-    assert len(output.splitlines()) - len(progress[3:]) <= 1.35 * LINES_OF_1_7_0
+    assert len(output.splitlines()) - len(progress[3:]) <= 1.35 * LINES_OF_1_7_0, output
 
 
 def test_failed_rolling_maintenance(site, snapshot):
@@ -81,13 +81,13 @@ def test_rolling_maintenance_that_is_cut_short_shows_commands_that_work(site):
     for output in (lost, rejected, interrupted):
         summary = output.partition(CUT_SHORT)[2]
         assert MOVED in summary, output
-        assert "0 of 1 hosts are done. 1 move. No acknowledged write was lost in the switchovers" in summary
+        assert "0 of 1 hosts are done.\n1 move.\nNo acknowledged write was lost in the switchovers" in summary
         assert printed("outcome", summary) == "stopped at redis-1"
         assert sites.PASSWORD not in output
 
     write_tasks(site, "play.yml", {"debug": {}})
     status, done = site.type(f"{LOGIN} {printed('resume', rejected)}")
-    assert (status, "Every host is done: redis-1. 1 move." in done, CUT_SHORT in done) == (0, True, False), done
+    assert (status, "Every host is done: redis-1.\n1 move." in done, CUT_SHORT in done) == (0, True, False), done
     status, back = site.type(f"{LOGIN} {printed('failback', lost)}")
     assert (status, site.deployment.master()) == (0, old), back
 

@@ -67,7 +67,11 @@ def main_playbook(role: str) -> str:
 
 def _inner_roles(role: str) -> str:
     inner = catalog.ROLES[role].runs
-    return f"The variables of the roles that it runs also apply: {_links('role', inner)}." if inner else ""
+    return (
+        f"The variables of the roles that it runs also apply, unless it sets them from its own: {_links('role', inner)}."
+        if inner
+        else ""
+    )
 
 
 def _switchover_variables(role: str) -> list[str]:

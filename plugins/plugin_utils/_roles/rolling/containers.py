@@ -34,6 +34,8 @@ class Container:
         mount: ``PATH|SOURCE`` for each mount.
         server: ``PID_ON_THE_HOST OWN_PID PORT...`` for each server in it. ``other`` has its other programs.
         owner: The unit of systemd that runs it.
+        dependent: The running services that depend on that unit.
+        guest: The other containers that share its network, and would lose it at its restart.
         manager: The orchestrator that runs it.
         removes: Whether the engine removes it when it stops.
     """
@@ -49,6 +51,8 @@ class Container:
     server: tuple[str, ...]
     other: tuple[str, ...]
     owner: str
+    dependent: tuple[str, ...]
+    guest: tuple[str, ...]
     manager: str
     removes: bool
 
@@ -67,6 +71,8 @@ class Container:
             return f"which {self.manager} manages"
         if others:
             return f"which also runs {', '.join(dict.fromkeys(others))}"
+        if self.guest and not self.owner:
+            return f"whose restart would cut off {' and '.join(map(in_words, self.guest))} from the network"
         return "which is removed when it stops (--rm)" if self.removes and not self.owner else ""
 
     @property
@@ -96,6 +102,9 @@ def split_look(stdout: str) -> tuple[str, list[Container]]:
     """Return the part of a look's output that is about the host itself, and the containers."""
     own, *parts = re.split(r"^(?=container )", stdout, flags=re.M)
     found = {it.id: it for it in (parse_lines(Container, part) for part in parts)}
+    for key, it in found.items():
+        guests = (other.container for other in found.values() if other.network == f"container:{key}")
+        found[key] = replace(it, guest=() if it.network == "host" else tuple(guests))
     shared = ((it, found.get(it.network.removeprefix("container:"), it)) for it in found.values())
     return own, [replace(it, network=net.network, alias=net.alias, published=net.published) for it, net in shared]
 

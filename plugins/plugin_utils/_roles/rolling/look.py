@@ -11,7 +11,7 @@ from __future__ import annotations
 import functools
 import re
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ....module_utils._model.text_enum import TextEnum
 from ..._common.host_match import host_part
@@ -158,7 +158,15 @@ class Look:
             for it in self.servers
             if not self.unit_around(it)
         }
-        return {server: container for server, container in matches.items() if container}
+        # A Sentinel restarts after the nodes, and then joins the new network of the one whose network it shares.
+        later = [it.container for server, it in matches.items() if it and server.is_sentinel]
+        return {
+            server: it
+            if server.is_sentinel
+            else replace(it, guest=tuple(name for name in it.guest if name not in later))
+            for server, it in matches.items()
+            if it
+        }
 
     def file_of(self, server: Server) -> str:
         """Return where the host has this server's configuration file; empty if that is not known."""

@@ -58,7 +58,7 @@ def planned(look: Look) -> str:
     versions = {name: (facts.installed.get(name), facts.available.get(name)) for name in (*own, *others)}
     parts = []
     for (old, new), names in grouped(versions.items()).items():
-        unchanged = f" ({old}, nothing newer in the host's present lists)" if old else ""
+        unchanged = f" ({old}, nothing newer in the host's present lists, which the run refreshes)" if old else ""
         parts.append(", ".join(names) + (f" from {old} to {new}" if old and new else unchanged))
     return f"upgrades {', and '.join(parts) or 'its packages'}" if parts or look.has_default_packages else ""
 
@@ -73,7 +73,14 @@ def installed_line(host: str, old: Versions, look: Look) -> list[str]:
 def sentences(old: Mapping[str, Versions], new: Mapping[str, Versions], done: Collection[str]) -> list[str]:
     """Say what was installed on the ``done`` hosts. ``old`` and ``new`` have the versions by host."""
     changes = ((host, it) for host in done for it in _changes(old.get(host, {}), new.get(host, {})))
-    return [f"On {abridged(hosts)}, {change}." for change, hosts in grouped(changes).items()]
+    return [f"On {abridged(hosts)}: {change}." for change, hosts in grouped(changes).items()]
+
+
+def unlike_versions(new: Mapping[str, Versions], done: Collection[str]) -> str:
+    """Return a warning if the ``done`` hosts have different versions of a package; otherwise an empty text."""
+    versions = grouped((version, name) for host in done for name, version in new.get(host, {}).items())
+    names = abridged(name for name, them in versions.items() if len(set(them)) > 1)
+    return names and f"Warning: the hosts have different versions of {names}."
 
 
 def _changes(old: Versions, new: Versions) -> list[str]:

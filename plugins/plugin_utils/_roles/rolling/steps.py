@@ -193,6 +193,11 @@ class Steps:
             lines.append(f"  {move.name} leaves {' for '.join(filter(None, (move.old_master, move.planned_master)))}")
         self.show(lines)
 
+    def step_copy_without_hook(self) -> None:
+        """Do ``copy_to_drain`` now, unless the user's first tasks come between."""
+        if not self.options["before_tasks"]:
+            self.step_copy_to_drain()
+
     def step_copy_to_drain(self) -> None:
         """Back up the files that the cordon or the switchovers will rewrite."""
         hosts = self.batch.hosts
@@ -428,7 +433,7 @@ class Steps:
                 *(
                     [f"{it} " for it in self._boot_advice()]
                     if is_explained
-                    else [f"{self.progress.failure.rstrip('.')}. "]
+                    else [f"{self.progress.failure.strip().rstrip('.')}. "]
                 ),
             ]
         )

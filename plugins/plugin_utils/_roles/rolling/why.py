@@ -41,12 +41,12 @@ class Seen:
 
     @property
     def is_down(self) -> bool:
-        return not self.listens and bool(re.match("failed|inactive|.*/auto-restart", self.state))
+        return not self.listens and bool(re.match("failed|inactive|activating|.*/auto-restart", self.state))
 
     @property
     def has_given_up(self) -> bool:
         """Return whether systemd has tried to start the unit, and will not try again."""
-        return self.is_down and not self.job and (self.state.startswith("failed") or self.skipped)
+        return not self.job and (self.state.startswith("failed") or (self.skipped and self.is_down))
 
     @property
     def is_starting(self) -> bool:
@@ -93,19 +93,24 @@ def read_why(look: Look, stdout: str, run_began_s: str) -> Why:
 
 def _cause(server: Server, service: str, seen: Seen) -> str:
     sentences = [f"{server.address} is down: {_standing(service, seen)}"] * seen.is_down
+    if seen.has_given_up and seen.listens:
+        sentences.append(f"Another process listens on the port of {server.address}, and {_standing(service, seen)}")
     if seen.loses_password:
         sentences.append(
             f"{server.address} ignores its requirepass, because it has an aclfile. Give the user default that password there."
         )
     if seen.said:
-        sentences.append(f"{'Its log' if sentences else f'The log of {server.address}'} says:")
-    return "\n    ".join([" ".join(sentences), *(inert(clean(line)) for line in seen.said)])
+        # The first line also serves as the report's headline.
+        sentences.append("Its log says:" if sentences else f"{server.address} has logged errors:")
+    # The journal is read first, but the end of a process follows its cause.
+    said = sorted(seen.said, key=lambda line: "process exited" in line)
+    return "\n".join([*sentences, *(f"    {inert(clean(line))}" for line in said)])
 
 
 def _standing(service: str, seen: Seen) -> str:
     if seen.skipped:
         return f"systemd has not started {service}, because a condition of that unit is not met."
     if seen.result in ("", "success"):
-        return f"{service} is stopped."
+        return f"systemd is still starting {service}." if seen.is_starting else f"{service} is stopped."
     again = ", and is being started again" * ("auto-restart" in seen.state)
     return f"{service} has failed ({seen.result}){again}.{_TIMEOUT * (seen.result == 'timeout')}"

@@ -226,17 +226,16 @@ def test_run_that_loses_its_network_says_so_and_the_next_one_gets_past_its_lock(
     assert_unharmed(world)
 
 
-def without_aof_on_the_preferred_replica() -> World:
+def without_fsync_on_the_preferred_replica() -> World:
     world = at_distance(0.0)
-    for address in (OM, R):
-        world.nodes[address].settings["appendonly"] = "yes"
-    world.nodes[S].settings["save"] = "3600 1"
+    for address in (OM, R, S):
+        world.nodes[address].settings.update(appendonly="yes", appendfsync="no" if address == S else "always")
     world.faults.append(Fault("stall_after", TRIGGER, delay_s=0.3))
     return world
 
 
-def test_stall_does_not_promote_a_replica_without_an_append_only_file() -> None:
-    world = without_aof_on_the_preferred_replica()
+def test_stall_does_not_promote_a_replica_that_flushes_its_append_only_file_less_often() -> None:
+    world = without_fsync_on_the_preferred_replica()
     result = run(world)
     assert (result["outcome"], result["promotion"], masters(world)) == ("switched", "sentinel", [R])
     assert world.nodes[S].settings["replica-priority"] == "100"
@@ -244,7 +243,7 @@ def test_stall_does_not_promote_a_replica_without_an_append_only_file() -> None:
 
 
 def test_harmful_replica_still_rescues_the_data_if_the_target_restarts_empty() -> None:
-    world = without_aof_on_the_preferred_replica()
+    world = without_fsync_on_the_preferred_replica()
 
     def restart() -> None:
         world.restart(world.nodes[R], None, [("history-x", 0.0)])
@@ -258,7 +257,7 @@ def test_harmful_replica_still_rescues_the_data_if_the_target_restarts_empty() -
 @pytest.mark.parametrize("is_far", [True, False], ids=["far", "harmful replica"])
 @pytest.mark.parametrize("lags", [False, True])
 def test_failed_priority_change_refuses_the_switchover_only_if_that_replica_lags(is_far: bool, lags: bool) -> None:
-    world = at_distance(0.03) if is_far else without_aof_on_the_preferred_replica()
+    world = at_distance(0.03) if is_far else without_fsync_on_the_preferred_replica()
     world.faults[:] = [Fault("refuse", "CONFIG SET replica-priority", S, alone=True, error="BUSY a script", times=9)]
     world.nodes[S].stuck = lags
     result = run(world, target=R)
@@ -273,7 +272,7 @@ def test_failed_priority_change_refuses_the_switchover_only_if_that_replica_lags
 @pytest.mark.parametrize("is_far", [True, False], ids=["far", "harmful replica"])
 @pytest.mark.parametrize(("left_s", "is_steered"), [(3.0, False), (40.0, True)])
 def test_optional_priority_change_does_not_miss_the_deadline(is_far: bool, left_s: float, is_steered: bool) -> None:
-    world = at_distance(0.03) if is_far else without_aof_on_the_preferred_replica()
+    world = at_distance(0.03) if is_far else without_fsync_on_the_preferred_replica()
     world.faults.clear()
     result = run(world, target=R, not_after="02:00", not_after_s=FakeClock(world).wall_s() + left_s)
     assert (result["outcome"], masters(world), bool(result["plan"]["steering"])) == ("switched", [R], is_steered)
@@ -351,7 +350,7 @@ def test_spare_epoch_is_dropped_if_a_second_attempt_leaves_sentinel_a_choice() -
 
 
 def test_priority_that_cannot_be_restored_at_first_is_restored_at_the_end() -> None:
-    world = without_aof_on_the_preferred_replica()
+    world = without_fsync_on_the_preferred_replica()
     refusal = Fault("refuse", "CONFIG SET replica-priority", S, error="LOADING the dataset")
     world.faults[:] = [Fault("run", TRIGGER, action=lambda: world.faults.append(refusal))]
     assert (run(world)["outcome"], world.nodes[S].settings["replica-priority"]) == ("switched", "100")
@@ -359,7 +358,7 @@ def test_priority_that_cannot_be_restored_at_first_is_restored_at_the_end() -> N
 
 def test_run_warns_if_sentinel_cannot_be_kept_from_a_harmful_replica() -> None:
     for priority, master in (("100", S), ("111", R)):
-        world = without_aof_on_the_preferred_replica()
+        world = without_fsync_on_the_preferred_replica()
         world.faults.append(Fault("refuse", "CONFIG SET", S, error="NOPERM no permission", times=99))
         world.nodes[S].settings["replica-priority"] = priority
         world.advance(11.0)

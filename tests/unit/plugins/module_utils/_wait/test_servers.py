@@ -25,9 +25,11 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.servers im
     SILENT,
     WAIT_REMEDY,
     Expected,
+    Missing,
     ServersWait,
     everything,
     gave_up,
+    lasting_disagreement,
     missing,
     progress_token,
 )
@@ -279,7 +281,7 @@ def look_at(error: LinkError, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]
     monkeypatch.setattr(ConnectionPool, "gather", lambda _pool, keys, _ask: dict.fromkeys(keys, error))
     pool = ConnectionPool(ConnectionOptions((L0,)))
     try:
-        module: Any = SimpleNamespace(params={"expected": {}, "max_lag_bytes": 0})
+        module: Any = SimpleNamespace(params={"expected": {}, "max_lag_bytes": 0, "_watch": {}})
         return wait_for_servers.poll(module, pool)
     finally:
         pool.close()
@@ -311,3 +313,31 @@ def test_a_stalled_server_is_not_to_be_started(monkeypatch: pytest.MonkeyPatch) 
         assert row["silent"]
         assert "stalled, not down" in row["remedy"]
         assert "Start" not in row["remedy"]
+
+
+@pytest.mark.parametrize(
+    ("own", "waits"),
+    [({"run_id": "new"}, True), ({"run_id": "", "uptime_s": 0}, True), ({"run_id": "", "uptime_s": 1}, False)],
+)
+def test_wait_goes_on_until_the_others_have_heard_of_a_sentinels_new_id(own: dict[str, Any], waits: bool) -> None:
+    assert bool(missing(with_sentinel(**own), ALL, 0)) == waits
+
+
+@pytest.mark.parametrize(
+    ("entry", "is_lasting"),
+    [
+        (master_entry(address=R), True),
+        (master_entry(address=R, config_epoch=master_entry().config_epoch + 1), False),
+        (master_entry(), False),
+    ],
+)
+def test_only_a_disagreement_within_one_epoch_ends_the_wait(entry: Any, is_lasting: bool) -> None:
+    found = lasting_disagreement(with_sentinel(master=entry, current=entry.address, config_file="/etc/s.conf"))
+    assert (f"Sentinel {L0} reports {R}, from its file /etc/s.conf." in found.get("msg", "")) == is_lasting
+
+
+def test_flickering_view_of_a_node_that_is_not_back_is_no_progress() -> None:
+    node, seen = Missing(NAME, str(S), "is down", ""), {NAME: snapshot()}
+    unseen = Missing(NAME, str(L0), f"is a Sentinel that does not see {S} up yet", "")
+    assert progress_token(seen, [node, unseen]) == progress_token(seen, [node])
+    assert progress_token(seen, [unseen]) != progress_token(seen, [])

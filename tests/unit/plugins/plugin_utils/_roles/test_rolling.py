@@ -1207,9 +1207,15 @@ def test_plan_checks_selected_hosts_and_reports_where_pending_config_edits_are_k
         answer("redis-3", rc=None, msg="Missing sudo password"),
     ]
     found = plan(asked(with_files(), answers=answers))
-    assert found["edits"] == {"hosts": ["redis-1"], "are_copied": False, "lent": {}, "read_only": {}, "roleless": {}}
-    assert found["lines"][3] == "redis-1: keeps any pending edits of /a"
-    assert found["lines"][4].startswith(
+    assert found["edits"] == {
+        "hosts": ["redis-1"],
+        "are_copied": False,
+        "lent": {},
+        "read_only": {},
+        "roleless": {},
+        "mounts": {},
+    }
+    assert found["lines"][3].startswith(
         "redis-1: the included files have no effect on hz, which an earlier CONFIG REWRITE"
     )
     assert (

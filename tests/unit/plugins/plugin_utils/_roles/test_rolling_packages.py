@@ -49,7 +49,7 @@ def test_servers_packages_are_those_that_the_host_names(named, own, others):
         (
             {"maintenance": "upgrade", "packages": "store,lib*"},
             units("a", "b", more=OWNED + VERSIONS),
-            "upgrades store (1, nothing newer in the host's present lists), and lib*; restarts a, b",
+            "upgrades store (1, nothing newer in the host's present lists, which the run refreshes), and lib*; restarts a, b",
         ),
         ({"maintenance": "reboot"}, units("a", "b"), "reboots the host"),
         ({"maintenance": "patch.yml"}, {}, "runs the tasks in patch.yml"),
@@ -113,8 +113,9 @@ def test_summary_says_what_was_installed_where_and_warns_of_different_builds(mai
         "installed": {"a": {"store": "2"}, "b": {"store": "2"}, "c": {"store": "1"}},
     }
     headline = judge(read_window({"role": "rolling", "state": state})).headline
-    assert "On a, b, store 2 was installed, instead of 1. On c, nothing new was installed for store (1)." in headline
+    assert "On a, b: store 2 was installed, instead of 1. On c: nothing new was installed for store (1)." in headline
     assert ("different builds: 7 (build x) on a, b; 7 (build y) on c." in headline) == warns
+    assert ("different versions of store." in headline) == (maintenance == "upgrade" and not warns)
 
 
 def test_only_a_new_process_counts_as_restarted():

@@ -1,0 +1,87 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The script that reads a server's log shows its errors since the restart, and none of the secrets that it has repeated."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import time
+
+import pytest
+
+from lab.checkout import CHECKOUT
+from lab.servers.binaries import find_server, server_environment, specs_to_test
+
+pytestmark = pytest.mark.ci
+SCRIPT = CHECKOUT / "roles/rolling/files/redis_ha_why.sh"
+SECRET, HASH = "repl-s3cret", "ab12" * 16
+
+
+def said(folder, journal=""):
+    """Run the script on redis.conf in a folder. A stand-in for journalctl prints `journal`."""
+    (folder / "journal").write_text(journal)
+    for name, text in {"journalctl": f"cat {folder}/journal", "systemctl": "exit 1"}.items():
+        (folder / name).write_text(f"#!/bin/sh\n{text}\n")
+        (folder / name).chmod(0o755)
+    environment = {**os.environ, "PATH": f"{folder}:{os.environ['PATH']}"}
+    words = ["/bin/sh", SCRIPT, "60", "1", "store", folder / "redis.conf"]
+    output = subprocess.run(words, capture_output=True, text=True, check=True, env=environment).stdout
+    return [line.removeprefix("said ") for line in output.splitlines() if line.startswith("said ")]
+
+
+@pytest.mark.parametrize("spec", specs_to_test("redis-7.0"))
+@pytest.mark.parametrize(
+    ("line", "users", "cause"),
+    [
+        (f"requirepass {SECRET} too-many", "", "that line sets requirepass"),
+        (SECRET, "", "at line 4"),
+        (f'masterauth "{SECRET}', "", "Unbalanced quotes"),
+        (f"tls-key-file-pass it's {SECRET}", "", "at line 4"),
+        (f"user app on #{HASH[1:]} >{SECRET}", "", "Error in user declaration"),
+        (f"user app on {SECRET}", "", "Error in user declaration"),
+        (f"user app on >{SECRET} +{SECRET}", "", "ACL"),
+        ("aclfile users.acl", f"user app on #{HASH} +{SECRET}", "users.acl:1"),
+        ("maxmemory-policy lru", "", "that line sets maxmemory-policy"),
+        ("dir /missing/folder", "", "No such file or directory"),
+    ],
+)
+def test_real_server_that_rejects_its_configuration_shows_no_secret(tmp_path, spec, line, users, cause):
+    (tmp_path / "users.acl").write_text(users)
+    (tmp_path / "redis.conf").write_text(f"port 0\nunixsocket {tmp_path}/s\ndir {tmp_path}\n{line}\n")
+    words = [*find_server(spec).argv, tmp_path / "redis.conf"]
+    failed = subprocess.run(words, capture_output=True, text=True, check=False, timeout=20, env=server_environment())
+    lines = "\n".join(said(tmp_path, failed.stdout + failed.stderr))
+    assert (cause in lines, SECRET in lines, HASH[1:] in lines) == (True, False, False), lines
+
+
+def test_log_file_counts_only_since_the_restart_and_says_a_repeated_error_once(tmp_path):
+    def logged(age_s, text):
+        return time.strftime(f"7:S %d %b %Y %H:%M:%S.000 {text}\n", time.localtime(time.time() - age_s))
+
+    (tmp_path / "redis.conf").write_text(f'dir {tmp_path}\nlogfile "my.log"\n')
+    lines = [
+        logged(86_400 * 40, "# Last month"),
+        logged(90, "# Before"),
+        logged(9, "* Ready"),
+        logged(9, "# Server initialized"),
+    ]
+    lines += [logged(5, "# Unable to AUTH to MASTER: -WRONGPASS")] * 9
+    lines += [
+        "=== REDIS BUG REPORT START\n",
+        logged(1, "# Redis crashed by signal: 11"),
+        logged(1, f"# argv[1]: {SECRET}"),
+    ]
+    (tmp_path / "my.log").write_text("".join(lines))
+    assert said(tmp_path) == ["Unable to AUTH to MASTER: -WRONGPASS", "Redis crashed by signal: 11"]
+
+
+def test_wrapper_that_echoes_its_command_shows_no_secret(tmp_path):
+    (tmp_path / "redis.conf").touch()
+    journal = f"exec redis-server --requirepass {SECRET}\nREDIS_PASSWORD={SECRET}\nno redis://u:{SECRET}@host\nStarted store.service\n"
+    assert said(tmp_path, journal) == [
+        "exec redis-server --requirepass (hidden)",
+        "REDIS_PASSWORD (hidden)",
+        "no redis://(hidden)@host",
+    ]

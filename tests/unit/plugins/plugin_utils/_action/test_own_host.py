@@ -1,0 +1,161 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What the steps that run on a host send to it, and in which order."""
+
+from __future__ import annotations
+
+import itertools
+from types import SimpleNamespace
+
+import pytest
+from ansible.errors import AnsibleConnectionFailure
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._input.secrets import Mask
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action import own_host
+from unit.plugins.plugin_utils._roles.test_rolling_containers import ON_HOST, PID_1, host
+from unit.plugins.plugin_utils._roles.test_rolling_packages import OWNED
+from unit.plugins.plugin_utils._roles.test_rolling_readiness import NODE, has, look_at, units
+
+STORE = units("store", more=f"{OWNED}main store 11\ninstalled store 1\n")["stdout"]
+RENEWED = STORE.replace("main store 11", "main store 12").replace("installed store 1", "installed store 2")
+
+
+class Host(own_host.OwnHostAction):
+    """Answers each look with the next of `looks`, and notes all else that is sent."""
+
+    def __init__(self, maintenance, *looks, own=None, manager="apt", results=None, **given):
+        planned = look_at(NODE, {"maintenance": maintenance, **(own or {})}, {"stdout": looks[0]})
+        self.looks, self.results, self.sent, self.lines = (
+            itertools.chain(looks, itertools.repeat(looks[-1])),
+            results or {},
+            [],
+            [],
+        )
+        self.variables = {"inventory_hostname": NODE, "ansible_facts": {"pkg_mgr": manager}, "__rolling_host": planned}
+        self.variables |= {"__rolling_servers": {"servers": planned["servers"]}, "__rolling_old_versions": {}}
+        self.description = {
+            "guard": {"options": {"maintenance_tasks": maintenance, "timeout": 60, "stall_timeout": 60}}
+        }
+        self.start, self.mask = {"began_s": 5}, Mask(["secret"])
+        self.terminal = SimpleNamespace(show=self.lines.append, show_lines=self.lines.extend)
+        self._own = SimpleNamespace(value=given.get)
+
+    def value_of(self, name):
+        return self.variables[name]
+
+    def run_action(self, name, arguments, environment=None):
+        self.sent.append(" ".join([name.rpartition(".")[2], str(arguments["name"]), *(environment or ())]))
+        return self.results.get("action", {"changed": True})
+
+    def _execute_module(self, name, options, task_vars):
+        if "stdin" not in options:
+            self.sent.append(" ".join(options.get("argv", ["apt update"])[-2:]))
+            return self.results.get("refresh", {})
+        if "ask_servers()" in options["stdin"] or "without_secrets()" in options["stdin"]:
+            if isinstance(answer := next(self.looks), Exception):
+                raise answer
+            return {"cmd": [], "stdout": answer}
+        self.sent.append(" ".join(options["argv"][3:6]).strip())
+        return {"cmd": [], "stdout": self.results.get(options["argv"][3], "done")}
+
+
+@pytest.mark.parametrize(
+    ("looks", "own", "sent"),
+    [
+        ([STORE], {}, ["restart store 11"]),
+        ([STORE + "changed store"], {}, ["reload", "restart store 11"]),
+        ([has("redis-server", manager="")["stdout"]], {}, ["service redis-server"]),
+        ([host(f"pid 499\n{ON_HOST}")["stdout"]], PID_1, ["stop docker/a 500", "start docker/a 499"]),
+        (
+            [host(f"{ON_HOST}\nowner store\ndependent app", facts="main store 498\n")["stdout"]],
+            PID_1,
+            ["stop docker/a 500", "start store 498", "revive app"],
+        ),
+        ([host()["stdout"]], {"server": {"pid": 0, "unit": "docker/a"}}, ["start docker/a"]),
+    ],
+    ids=["a unit", "an edited unit", "an init script", "a container", "a Quadlet", "a stopped container"],
+)
+def test_restart(looks, own, sent):
+    action = Host("restart", *looks, own=own)
+    assert (action.restart()["has_chosen_services"], action.sent) == (True, sent)
+
+
+def test_container_whose_server_cannot_be_stopped_is_not_started():
+    action = Host("restart", host(ON_HOST)["stdout"], own=PID_1, results={"stop": "failed not permitted"})
+    assert (action.restart()["msg"], len(action.sent)) == ("the container a could not be restarted: not permitted", 1)
+
+
+@pytest.mark.parametrize("step", ["upgrade", "restart"])
+def test_lost_login_makes_the_host_unreachable(step):
+    action = Host("upgrade", STORE)
+    action.looks = iter([AnsibleConnectionFailure("no route")])
+    assert (getattr(action, step)(), action.sent) == ({"unreachable": True, "msg": "no route"}, [])
+
+
+@pytest.mark.parametrize(
+    ("after", "restart"),
+    [(STORE, ["restart store 11"]), (RENEWED, []), (RENEWED + "outdated store", ["aof store 12", "restart store 12"])],
+    ids=["the old process", "a new process", "a new process with an old library"],
+)
+def test_upgrade_installs_the_servers_packages_first_and_restarts_only_what_needs_it(after, restart):
+    action = Host("upgrade", STORE, after, rolling_packages=["libssl3", "store"])
+    action.variables["__rolling_upgrade"] = action.upgrade()
+    assert action.sent == ["apt update", "package ['store'] SYSTEMD_OFFLINE", "reload", "package ['libssl3']", "reload"]
+    assert (action.restart()["old_versions"], action.sent[5:]) == ({"store": "1"}, restart)
+
+
+@pytest.mark.parametrize(
+    ("look", "results", "failure"),
+    [
+        (STORE, {}, ""),
+        (units("store")["stdout"], {}, "no package of dpkg or RPM"),
+        (STORE, {"refresh": {"failed": True, "msg": "404"}}, "404"),
+        (STORE, {"action": {"failed": True, "msg": "Failed", "failures": ["excluded"]}}, "Failed. excluded"),
+        (STORE, {"refresh": {"stderr": "Ignoring repositories: lab"}, "action": {}}, "Nothing was installed, and dnf"),
+        (STORE, {"refresh": {"stderr": "Ignoring repositories: lab"}}, ""),
+    ],
+)
+def test_upgrade_with_dnf_fails_with_the_cause(look, results, failure):
+    action = Host("upgrade", look, manager="dnf", results=results)
+    result = action.upgrade()
+    assert (result.get("failed", False), failure in result.get("msg", "")) == (bool(failure), True)
+    assert action.sent[:1] == ["makecache --refresh"] * (look == STORE)
+
+
+@pytest.mark.parametrize(("last", "is_given_up"), [("state failed/failed", True), ("state active/running", False)])
+def test_late_host_is_asked_until_systemd_has_decided_and_its_log_is_told_once(monkeypatch, last, is_given_up):
+    monkeypatch.setattr(own_host, "_LOOK_AGAIN_S", 0.0)
+    action = Host("reboot", STORE)
+    action.looks = iter(f"server 6379\n{state}\nsaid a secret" for state in ("state activating/start", "job yes", last))
+    found = action.await_start(1.0)
+    assert (bool(found["given_up"]), len(action.lines), "secret" in str([found, action.lines])) == (
+        is_given_up,
+        1,
+        False,
+    )
+
+
+@pytest.mark.parametrize(
+    ("planned", "down_since_s", "is_asked"), [(STORE, 1.0, True), (STORE, 0.0, False), ("", 1.0, False)]
+)
+def test_host_is_asked_why_only_while_its_servers_are_away_and_if_the_plan_could_log_in(
+    planned, down_since_s, is_asked
+):
+    action = Host("own.yml", planned)
+    action.looks = iter(["server 6379\nstate failed/failed"])
+    assert bool(action.explain(down_since_s)["causes"]) == is_asked
+
+
+@pytest.mark.parametrize(
+    ("text", "refusal"),
+    [("[]\n", ""), ("hosts: all\n", "rolling_maintenance_tasks: "), (None, "not found")],
+)
+def test_task_file_is_read_for_its_faults_and_its_checksum(tmp_path, text, refusal):
+    if text:
+        (tmp_path / "own.yml").write_text(text)
+    options = dict.fromkeys(own_host._HOOKS, "") | {"maintenance_tasks": "own.yml"}
+    found = own_host._read_task_files(options, [str(tmp_path)])
+    assert ([refusal in it for it in found["refusals"]], bool(found["checksum"])) == (
+        [True] * bool(refusal),
+        bool(text),
+    )
