@@ -19,7 +19,7 @@
     # needrestart may have restarted a server already. If it is a node, it cannot stop while it writes its append-only file.
     - name: Find the servers that have restarted on the new programs
       ansible.builtin.shell: |
-        for pid in $(pgrep -f '^[^ ]*(redis|valkey)-{{ item.program }} [^ ]*:{{ item.port }}'); do
+        for pid in $(pgrep -f '^[^ ]*{{ redis_flavor }}-{{ item.program }} [^ ]*:{{ item.port }}'); do
           [ "$(ps -o etimes= -p "$pid")" -le $(($(date +%s) - {{ upgrade_began.stdout | int }})) ] || continue
           while pgrep -P "$pid" -f aof-rewrite >/dev/null; do sleep 1; done
           grep -q 'r-xp.*(deleted)' "/proc/$pid/maps" || echo current

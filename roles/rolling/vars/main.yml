@@ -41,7 +41,9 @@ __rolling_asked:
   resume_with_new_hosts: "{{ __rolling_options.resume_with_new_hosts }}"
   state_path: "{{ __rolling_path }}"
   lacks_state_folder: "{{ __rolling_path | ansible.builtin.dirname is not ansible.builtin.directory }}"
-  job_folders: "{{ ['/runner', '/tmp', '~' | ansible.builtin.expanduser | ansible.builtin.realpath, '.' | ansible.builtin.realpath] if awx_job_id is defined else [] }}"
+  job_folders: >-
+    {{ ['/runner', '/tmp', '~' | ansible.builtin.expanduser | ansible.builtin.realpath, '.' | ansible.builtin.realpath]
+       if awx_job_id is defined else [] }}
   has_state_file: "{{ __rolling_path is ansible.builtin.exists }}"
   masters: "{{ __rolling_topology.masters | default({}) }}"
   failure: "{{ '' if 'masters' in __rolling_topology else __rolling_topology.msg }}"

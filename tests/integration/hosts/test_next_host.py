@@ -44,8 +44,11 @@ def test_upgrade_that_makes_the_dir_read_only_stops_at_the_first_host(workspace)
         assert f"the dir of {site.b.address}:6379 is no longer writable" in stopped.message, stopped.stdout
         assert starts_since(site, before) == ONLY_B_RESTARTED
         site.b.write("/etc/systemd/system/redis-server.service.d/dir.conf", "[Service]\nReadWritePaths=/srv/data\n")
+        assert "send the node CONFIG SET save ''" in stopped.message
+        site.command(site.b, 6379, "CONFIG", "SET", "save", "")
         resumed = roll(site, "upgrade", rolling_hosts="redis-b,redis-c")
-        assert (resumed.succeeded, site.command(site.b, 6379, "SAVE")) == (True, "OK"), resumed.stdout
+        assert resumed.succeeded, resumed.stdout
+        assert site.command(site.b, 6379, "SAVE") == "OK"
 
 
 def test_dir_of_another_owner_stops_also_the_resumed_run_until_it_is_waived(workspace):

@@ -59,7 +59,8 @@ def lost_saving(before: Mapping[str, Sequence[str]], now: Saving, waivers: Colle
     if DIR_WRITABLE not in waivers and (them := lacking("dir")):
         found.append(
             f"the dir of {them} is no longer writable, so saves and full resyncs would fail. Check the folder's owner, "
-            f"and ReadWritePaths in the node's unit. To go on anyway, add {DIR_WRITABLE} to waivers."
+            "and ReadWritePaths in the node's unit. If you change the unit, send the node CONFIG SET save '' before you "
+            f"resume, because it refuses to stop while it cannot save. To go on anyway, add {DIR_WRITABLE} to waivers."
         )
     return " ".join(found)
 
