@@ -81,7 +81,7 @@ def test_own_units_restart_once_and_a_resumed_run_starts_that_of_a_stopped_serve
 
         site.b.run("echo 'no-such-setting 1' >>/etc/redis/store.conf")
         stopped = roll(site, "restart", **ONLY_B)
-        assert "during the maintenance itself: redis-b: store could not be restarted: Job for" in stopped.message
+        assert f"during the maintenance itself: {site.b.address}:6379 is down: store has failed" in stopped.message
         site.b.run("systemctl stop store; systemctl reset-failed; sed -i /no-such-setting/d /etc/redis/store.conf")
         resumed = roll(site, "restart", **ONLY_B)
         assert (resumed.succeeded, "Warning" in resumed.stdout) == (True, False), resumed.stdout
