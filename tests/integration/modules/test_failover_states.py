@@ -289,9 +289,8 @@ def test_switchover_refuses_just_killed_master_and_sentinel_fails_over() -> None
         old_master = valkey.master()
         old_master.kill()
         result = fail_over(valkey)
-        assert (result["outcome"], result["error"], result["changed"]) == ("refused", "master_silent", False), str(
-            result
-        )
+        assert (result["outcome"], result["error"], result["changed"]) == ("refused", "node_unreachable", False), result
+        assert ("Do not start it yet" in result["msg"], "coordinated" in result["msg"]) == (True, False), result["msg"]
         assert valkey.wait_for(valkey.master, 40, "Sentinel to move the master") is not old_master
 
 

@@ -295,8 +295,7 @@ def test_dry_run_that_leaves_the_switchover_to_sentinel_names_address_map_and_th
 ) -> None:
     with monitored_by_name(tmp_path, "valkey-9.1") as deployment:
         a, b, _c = deployment.nodes()
-        planned = succeed(deployment, "failover", check_mode=True)
-        assert planned["strategy"] == "coordinated"
+        planned = succeed(deployment, "failover", strategy="coordinated", check_mode=True)
         (to_announce,) = (note for note in planned["notes"] if "replica-announce-ip" in note)
         (to_map,) = (note for note in planned["notes"] if "address_map=" in note)
         follow_remedy(to_announce, a)

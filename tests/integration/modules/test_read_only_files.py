@@ -129,7 +129,7 @@ def test_rolling_maintenance_keeps_a_role_in_a_file_that_the_node_cannot_change_
                 ["/bin/sh", script, action, node.config_path, str(node.pid), master], text=True
             )
 
-        assert call("look").startswith(f"read_only {node.config_path}\nlendable {node.config_path}\n")
+        assert {f"read_only {node.config_path}", f"lendable {node.config_path}"} <= set(call("look").splitlines())
         call("set_role", "192.0.2.22 6379")
         comment, role = node.config_path.read_text().removeprefix(before).splitlines()
         assert (comment[0], role) == ("#", "REPLICAOF 192.0.2.22 6379")

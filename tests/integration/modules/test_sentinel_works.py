@@ -213,6 +213,7 @@ def test_acl_user_in_included_file_warns_only_where_restart_would_fail(server: s
     with Deployment(server, node_config=[f"include {included}"], sentinels=1, replicas=1) as deployment:
         old, found = deployment.master(), findings(deployment).get("included_users")
         moved = ask(deployment, "failover")
+        old.command("CONFIG", "REWRITE")
         try:
             old.restart()
         except LabError:
@@ -221,10 +222,10 @@ def test_acl_user_in_included_file_warns_only_where_restart_would_fail(server: s
             assert found is None, "it warns of what does no harm"
             return
         assert str(included) in found["detail"]
-        assert found["detail"] in warnings(moved)
+        assert (moved["outcome"], moved["error"]) == ("refused", "included_users")
         assert OLD not in str(moved)
         included.write_text("")
-        send("CONFIG REWRITE", found["remedy"], [deployment.master()])
+        send("CONFIG REWRITE", found["remedy"], [node for node in deployment.nodes() if node is not old])
         for node in deployment.nodes():
             node.restart()
             assert redis.Redis(node.host, node.port, username="app", password=OLD, protocol=2).ping()

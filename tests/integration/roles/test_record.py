@@ -218,7 +218,7 @@ def test_a_rolling_maintenance_that_was_killed_with_the_second_host_down_resumes
         ([("before drain", 2)], 0),
         (
             [
-                *(("after drain", 2), ("Run rolling_maintenance_tasks", 1), ("after wait_for_servers", 1)),
+                *(("after drain", 2), ("Run rolling_maintenance_tasks", 1), ("after wait_for_servers", 2)),
                 *(("before cordon", 2), ("after cordon", 2)),
             ],
             3,

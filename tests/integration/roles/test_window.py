@@ -219,7 +219,7 @@ def test_rolling_maintenance_finishes_current_host_at_deadline_and_resumes_later
     assert f"resumes the maintenance that was begun at {stored['began_at']}" in run.stdout
     moves = [line for line in history(record) if line["outcome"] == "switched"]
     assert re.search(
-        rf"Every host is done: .*\.\s+{len(moves)} moves\.\s+No acknowledged write was lost in the switchovers\.",
+        rf"Every host is done: .*\.\s+{len(moves)} moves\.\s+No acknowledged write was lost\.",
         run.stdout,
     )
     assert (workspace.reports / "all.html").read_text().count('fill="var(--tone)"') == len(HOSTS)
