@@ -22,7 +22,7 @@ from lab.runners.playbooks import PlaybookRun, Workspace
 pytestmark = pytest.mark.timeout(1200)
 NAME = "Redis and Valkey under Sentinel"
 WINDOW, ROLLING = "Sentinel maintenance window", "Sentinel rolling maintenance"
-ON_HOSTS = {ROLLING, "Sentinel drill"}
+ON_HOSTS = {ROLLING, "Sentinel drill", "Sentinel failback"}
 ON_DEPLOYMENTS = {"Sentinel deployments", "Sentinel deployments report"}
 ONLY_THE_PROJECT: dict[str, Any] = {"job_templates": [], "deployments_job_templates": [], "workflows": []}
 
