@@ -17,6 +17,9 @@ breaking_changes:
   - >-
     If you edit your task file or ``rolling_packages`` before you resume a rolling maintenance, the finished hosts are now
     maintained again. To leave them out, set ``rolling_hosts`` and ``rolling_resume_with_new_hosts=true``.
+  - >-
+    If dnf cannot read a repository and ``upgrade`` installs nothing new, the run now stops, because that repository may
+    have the fix. Repair or disable it.
 bugfixes:
   - >-
     rolling - ``upgrade`` refreshes the lists of dnf, which could hide a fix for two days.

@@ -85,10 +85,10 @@ class OwnHostAction(WindowAction):
         """Install the new versions. Return the fields of the ``Look`` before that."""
         seen = self._look_again()
         look = parse(Look, seen)
-        if unowned := not look.msg and packages.servers_without_package(look):
-            return {"failed": True, "msg": no_package_message(look, unowned)}
         if failure := _failure(look):
             return failure
+        if unowned := packages.servers_without_package(look):
+            return {"failed": True, "msg": no_package_message(look, unowned)}
         if (refreshed := self._refresh_lists()).get("failed"):
             return refreshed
         if (installed := self._install(look)).get("failed"):

@@ -7,6 +7,7 @@
 #     sh -s -- stop|stopping ENGINE/NAME PID <redis_ha_restart.sh
 #     sh -s -- start UNIT|ENGINE/NAME PID <redis_ha_restart.sh
 #     sh -s -- reload | revive UNIT... <redis_ha_restart.sh
+# "revive" starts the units that systemd has stopped together with a container's unit.
 # "aof" only waits until the server has written its append-only file.
 # An engine kills a server that is still saving after 10 s. So "stop" ends the server in a container by its PID, and
 # "stopping" waits for that again. "start" then gets the PID of the unit's or the container's first process.

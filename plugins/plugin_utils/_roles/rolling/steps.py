@@ -316,8 +316,8 @@ class Steps:
 
     def step_prove(self) -> None:
         """Note which servers were restarted. If the role has chosen a host's services, all of them must have been."""
-        topology = self._topology(_lock={"maintained": []})
-        record, running = self.record, servers.servers_on(self._groups(topology), self.batch.hosts)
+        groups = self._groups(self._topology(_lock={"maintained": []}))
+        record, running = self.record, servers.servers_on(groups, self.batch.hosts)
         upgrades = {host: it for host, it in self.restarts.items() if it.new_versions}
         self.record = record = replace(
             record,
@@ -325,7 +325,7 @@ class Steps:
             packages={**record.packages, **{host: it.old_versions for host, it in upgrades.items()}},
             installed={**record.installed, **{host: it.new_versions for host, it in upgrades.items()}},
         )
-        self.progress.old_ids = replaced_sentinels(self._groups(topology))
+        self.progress.old_ids = replaced_sentinels(groups)
         chosen = [host for host, it in self.restarts.items() if it.has_chosen_services]
         if left := [it.address for it in record.servers if it.host in chosen and it.restarted is False]:
             self._note_failure(
@@ -425,18 +425,12 @@ class Steps:
 
     def _cause(self) -> str:
         """Say why the run has stopped. What the hosts have shown comes before what the wait could only guess."""
-        causes = [f"{cause}\n" for why in self.whys for cause in why.causes]
+        causes = "".join(f"{cause}\n" for why in self.whys for cause in why.causes)
         is_explained = self.progress.stage == "wait" and any(why.down for why in self.whys)
-        return "".join(
-            [
-                *causes,
-                *(
-                    [f"{it} " for it in self._boot_advice()]
-                    if is_explained
-                    else [f"{self.progress.failure.strip().rstrip('.')}. "]
-                ),
-            ]
-        )
+        # If a node has taken writes as a second master, the wait's message is no guess, and says how to keep them.
+        if is_explained and "second_masters" not in self.progress.doubts:
+            return causes + "".join(f"{advice} " for advice in self._boot_advice())
+        return f"{causes}{self.progress.failure.strip().rstrip('.')}. "
 
     def _left_behind(self) -> str:
         # A stop for a harmed replica has told of its cordon already.

@@ -87,6 +87,13 @@ def test_log_of_a_running_server_comes_before_the_guesses():
     assert "errors:\n    unsupported certificate\nStart it. Done: none." in visit.steps.record_stop()["msg"]
 
 
+def test_server_that_is_down_does_not_hide_the_message_about_a_held_node():
+    held = {"failed": True, "settled": False, "msg": "It is held.", "returns": {"192.0.2.1:6380": "held"}}
+    visit = Visit(at(["redis-1"], wait_for_servers=held), ("check", "drain", "verify"))
+    visit.steps.whys = [why(FAILED)]
+    assert "Bad directive\nIt is held. Done: none." in visit.steps.record_stop()["msg"]
+
+
 def test_stop_names_the_role_that_it_has_left_in_a_file():
     visit = Visit(steps=("check",), cordon=False)
     visit.steps.receive([{"item": {"host": "redis-1", "action": "put_back"}, "rc": 0, "stdout": "lent /etc/a.conf"}])
