@@ -95,10 +95,18 @@ class OwnHostAction(WindowAction):
             return installed
         if skipped := re.search("Ignoring repositories: (.*)", refreshed.get("stderr", "")):
             text = f"dnf could not read these repositories, which may have a newer version: {skipped[1]}."
-            if not installed["changed"]:
+            if not (installed["changed"] or self._has_readable_source(look, skipped[1])):
                 return {"failed": True, "msg": f"Nothing was installed, and {text} Repair or disable them."}
             self.terminal.show(f"Warning: On {self.variables['inventory_hostname']}, {text}")
         return {**seen, **installed}
+
+    def _has_readable_source(self, look: Look, skipped: str) -> bool:
+        """Return whether a repository other than the ``skipped`` ones offers the servers' installed packages."""
+        facts, manager = look.facts, self.variables["ansible_facts"]["pkg_mgr"]
+        offered = (f"{name}-{version}" for name, version in facts.installed.items() if name in facts.own_package)
+        argv = [manager, "-q", "--cacheonly", f"--disablerepo={skipped.replace(' ', '')}", "repoquery", *offered]
+        result = self._execute_module("ansible.legacy.command", {"argv": argv}, task_vars=self.variables)
+        return bool(result.get("stdout"))
 
     def _install(self, look: Look) -> dict[str, Any]:
         own, others = packages.installs(look)
@@ -207,8 +215,11 @@ class OwnHostAction(WindowAction):
         if container := next((it for it in look.containers.values() if it.service == look.unit_of(name)), None):
             cause = run(container.container, container.server_pid, "stop", "stopping")
             cause = cause or run(name, main if container.owner else container.pid, "start", "wait")
-            if container.dependent and not cause:
-                # systemd stops a unit that is bound to one whose process has ended.
+            # systemd stops a unit that is bound to one whose process has ended.
+            if container.dependent and cause:
+                command = f"systemctl start {' '.join(container.dependent)}"
+                return f"{cause.rstrip('. ')}. Units that depend on it may have stopped too. Once it runs again, run: {command}"
+            if container.dependent:
                 self._run_script("redis_ha_restart.sh", ["revive", *container.dependent])
             return cause
         return run(name, main, "start" if is_container(name) else "restart", "wait")

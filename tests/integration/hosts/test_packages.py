@@ -73,9 +73,14 @@ def test_host_without_the_fix_says_so_and_the_summary_warns_of_different_builds(
         assert "Warning: the servers run different builds" in run.stdout
 
 
-def test_repository_that_dnf_skips_is_not_taken_for_nothing_new(workspace):
+def test_repository_that_dnf_skips_stops_an_upgrade_only_if_the_servers_come_from_it(workspace):
     with Site(workspace, DNF) as site:
-        site.b.run("ln -sfn missing /srv/rpm/published")
+        site.b.write("/etc/yum.repos.d/other.repo", "[other]\nname=other\nbaseurl=http://127.0.0.1:8080/gone\n")
+        site.b.run("ln -sfn 1 /srv/rpm/published")
+        unrelated = roll(site, "upgrade", **ONLY_B)
+        assert unrelated.succeeded, unrelated.stdout
+        assert "dnf could not read these repositories, which may have a newer version: other." in unrelated.stdout
+        site.b.run("rm /etc/yum.repos.d/other.repo; ln -sfn missing /srv/rpm/published")
         stopped = roll(site, "upgrade", **ONLY_B)
         assert "dnf could not read these repositories, which may have a newer version: lab." in stopped.message
         site.b.run("ln -sfn 2 /srv/rpm/published")

@@ -34,7 +34,7 @@ def test_old_id_stops_the_run_with_the_forget_command_unless_a_hook_has_run_it(w
             "Stopped at redis-2, once it was done: A Sentinel on 127.0.0.2 has come back with a new id"
             in stopped.message
         )
-        assert "bring back" not in stopped.stdout
+        assert ("bring back" in stopped.stdout, "set min_sentinels" in stopped.message) == (False, True)
         (command,) = re.findall(r"Run `(.*?)`", stopped.message)
         status, output = workspace.type(command)
         assert status == 0, output

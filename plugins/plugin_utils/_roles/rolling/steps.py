@@ -373,7 +373,8 @@ class Steps:
         """Record the hosts as done."""
         self._save(self._with_visit(finish(self.record, self.batch.hosts), "done"))
         # Repeating the hosts would only leave a further old id.
-        self._stop_if("done", "" if self.options["min_sentinels"] else self.progress.old_ids)
+        if self.progress.old_ids and not self.options["min_sentinels"]:
+            self._stop_if("done", f"{self.progress.old_ids} To go on while the old id counts, set min_sentinels.")
 
     def note_hosts(self, lost: Sequence[str], task_failures: Mapping[str, Mapping[str, str]]) -> None:
         """Note the hosts that Ansible has ``lost``, and the messages of the failed tasks, by host and stage."""

@@ -19,6 +19,8 @@ from unit.plugins.plugin_utils._roles.test_rolling_readiness import NODE, has, l
 STORE = units("store", more=f"{OWNED}main store 11\ninstalled store 1\n")["stdout"]
 RENEWED = STORE.replace("main store 11", "main store 12").replace("installed store 1", "installed store 2")
 
+SKIPPED = {"stderr": "Ignoring repositories: a, b"}
+
 
 class Host(own_host.OwnHostAction):
     """Answers each look with the next of `looks`, and notes all else that is sent."""
@@ -48,6 +50,8 @@ class Host(own_host.OwnHostAction):
         return self.results.get("action", {"changed": True})
 
     def _execute_module(self, name, options, task_vars):
+        if "repoquery" in options.get("argv", ()):
+            return {"stdout": self.results.get(" ".join(options["argv"][3:]), "")}
         if "stdin" not in options:
             self.sent.append(" ".join(options.get("argv", ["apt update"])[-2:]))
             return self.results.get("refresh", {})
@@ -85,6 +89,13 @@ def test_container_whose_server_cannot_be_stopped_is_not_started():
     assert (action.restart()["msg"], len(action.sent)) == ("the container a could not be restarted: not permitted", 1)
 
 
+def test_quadlet_that_does_not_start_names_the_units_that_stop_with_it():
+    look = host(f"{ON_HOST}\nowner store\ndependent app", facts="main store 498\n")["stdout"]
+    action = Host("restart", look, own=PID_1, results={"start": "failed no such image"})
+    assert action.restart()["msg"].endswith("may have stopped too. Once it runs again, run: systemctl start app")
+    assert "revive app" not in action.sent
+
+
 @pytest.mark.parametrize("step", ["upgrade", "restart"])
 def test_lost_login_makes_the_host_unreachable(step):
     action = Host("upgrade", STORE)
@@ -111,8 +122,9 @@ def test_upgrade_installs_the_servers_packages_first_and_restarts_only_what_need
         (units("store")["stdout"], {}, "no package of dpkg or RPM"),
         (STORE, {"refresh": {"failed": True, "msg": "404"}}, "404"),
         (STORE, {"action": {"failed": True, "msg": "Failed", "failures": ["excluded"]}}, "Failed. excluded"),
-        (STORE, {"refresh": {"stderr": "Ignoring repositories: lab"}, "action": {}}, "Nothing was installed, and dnf"),
-        (STORE, {"refresh": {"stderr": "Ignoring repositories: lab"}}, ""),
+        (STORE, {"refresh": SKIPPED, "action": {}}, "Nothing was installed, and dnf"),
+        (STORE, {"refresh": SKIPPED, "action": {}, "--disablerepo=a,b repoquery store-1": "store-0:1.noarch"}, ""),
+        (STORE, {"refresh": SKIPPED}, ""),
     ],
 )
 def test_upgrade_with_dnf_fails_with_the_cause(look, results, failure):
