@@ -6,7 +6,7 @@
 #
 # Run it as the last node of a workflow, with the whole inventory and without a limit. It reads the artifacts that the
 # `fleet` jobs exported. It fails if a deployment failed, may have lost writes, has something left to do, or was never
-# started.
+# started. The variables of the role `report` say where its report goes.
 #
 # ansible-playbook redis_ha.sentinel.fleet_report -i deployments.yml -e @artifacts.json
 - name: Follow --limit

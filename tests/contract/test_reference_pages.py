@@ -32,8 +32,15 @@ def described_in(text: str) -> set[str]:
     return {*rows, *re.findall(r"^## `(\w+)`\n\n[^-\s]", text, re.MULTILINE)}
 
 
+def linked_in(text: str) -> set[str]:
+    """Return the variables that a page lists with a link to the shared option or variable that describes them."""
+    links = re.findall(r"\[`(\w+)`\]\((?:\.\./)?(switchover-options\.md|variables\.md)#", text)
+    shared = {page: [re.sub("^(ROLE|redis_ha)_", "", it) for it in described(page)] for _name, page in links}
+    return {name for name, page in links if any(name.endswith(f"_{option}") for option in shared[page])}
+
+
 def short_names_in(text: str) -> set[str]:
-    return set(re.findall(r"\*\*Short name in playbooks:\*\* `(\w+)`", text))
+    return set(re.findall(r"(?:\*\*Short name in playbooks:\*\* |\) \()`(\w+)`", text))
 
 
 def described(*pages: str) -> set[str]:
@@ -62,17 +69,23 @@ def test_each_public_module_role_playbook_and_plugin_has_one_heading() -> None:
     assert sorted(found) == sorted((title_of(*it), page_of(*it)) for it in public)
 
 
+def test_each_public_module_has_a_page_of_its_own() -> None:
+    assert {path.stem for path in REFERENCE.glob("modules/*.md")} == set(public_module_names())
+
+
 @pytest.mark.parametrize("plugin", plugins(), ids=lambda it: it.name)
 def test_every_option_and_return_value_is_described(plugin: Plugin) -> None:
     extended = plugin.doc.get("extends_documentation_fragment", ())
     shared = (page for name, page in SHARED_PAGES.items() if COLLECTION + name in extended)
+    shared = ("README.md", *shared) if plugin.kind == "module" else shared
     fields = [*flatten(plugin.doc["options"]), *flatten(plugin.returns)]
     assert [name for name, field in fields if not "".join(paragraphs(field["description"])).strip()] == []
     assert dict(fields).keys() - described_in(plugin_text(plugin, 1)) - described(*shared) == set()
 
 
 def test_every_variable_is_described() -> None:
-    found = described("variables.md", *(page_of("role", role) for role in catalog.ROLES))
+    pages = ["variables.md", *(page_of("role", role) for role in catalog.ROLES)]
+    found = described(*pages).union(*(linked_in((REFERENCE / page).read_text()) for page in pages))
     found |= {f"redis_ha_{name}" for name in described("connection-options.md")}
     # Only the playbooks themselves set redis_ha_playbook.
     assert (catalog.role_variables() | ROLE_RESULTS) - found == {"redis_ha_playbook"}
@@ -103,7 +116,7 @@ def test_playbook_page_lists_only_accepted_variables(name: str) -> None:
     assert {command.split()[1] for command in header.commands} == {COLLECTION + name}
     text = next((role_text(role) for role in catalog.ROLES if main_playbook(role) == name), playbook_text(name))
     variables = re.sub(r"^## (Results|With `tasks_from).*", "", text, flags=re.MULTILINE | re.DOTALL)
-    shown = described_in(variables) | short_names_in(variables)
+    shown = described_in(variables) | linked_in(variables) | short_names_in(variables)
     shown |= set(re.findall(r"-e (\w+)=", " ".join(header.commands)))
     accepted = catalog.followed(name) or {*catalog.role_variables(), *catalog.short_names(name).values()}
     assert shown - accepted == set()

@@ -13,9 +13,9 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.registry
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.spec import CheckSpec
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.error_table import SECTIONS, Row, Section
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard import catalog
-from tools.reference.homes import PLUGINS_PAGE, guests_of, has_own_page, page_of
+from tools.reference.homes import PLUGINS_PAGE, has_own_page, page_of, playbooks_of
 from tools.reference.markdown import SHARED_PAGES, TOP, blocks, page, table
-from tools.reference.plugin_pages import plugin_text, plugins_page, shared_options_page
+from tools.reference.plugin_pages import plugin_text, plugins_page, shared_by_modules, shared_options_page
 from tools.reference.role_pages import main_playbook, playbook_text, role_readme, role_text, variables_page
 from tools.reference.sources import ROOT, entry_points, playbook, plugins
 
@@ -75,25 +75,26 @@ def index_page() -> str:
         roles=table(("Role", "Purpose"), roles),
         modules=table(("Module", "Purpose"), ((link, text) for link, kind, text in rows if kind == "module")),
         plugins=table(("Plugin", "Type", "Purpose"), (row for row in rows if row[1] != "module")),
+        shared=shared_by_modules(),
     )
 
 
 def entry_page(kind: str, name: str) -> str:
-    """Render the page of a module or a role, with the playbooks and modules that have a section on it."""
-    path = page_of(kind, name)
-    modules = {it.name: it for it in plugins() if it.kind == "module"}
-    playbooks, steps = guests_of(path, "playbook"), guests_of(path, "module")
-    sources = [*(f"playbooks/{it}.yml" for it in playbooks), *(modules[it].source for it in steps)]
-    if kind == "role":
-        first, sources = role_text(name), [f"roles/{name}/meta/argument_specs.yml", "the role's README", *sources]
-        playbooks = [it for it in playbooks if it != main_playbook(name)]
-    else:
-        first, sources = plugin_text(modules[name], 1), [modules[name].source, *sources]
-    body = blocks(first, *map(playbook_text, playbooks), *(plugin_text(modules[it], 2) for it in steps))
-    return page("entry.md.in", ", ".join(sources), body=body)
+    """Render the page of a module, of a playbook without a role, or of a role with its playbooks."""
+    if kind == "module":
+        (module,) = (it for it in plugins() if (it.kind, it.name) == (kind, name))
+        return page("entry.md.in", module.source, body=plugin_text(module, 1))
+    if kind == "playbook":
+        return page("entry.md.in", f"playbooks/{name}.yml", body=playbook_text(name, 1))
+    playbooks = playbooks_of(name)
+    sources = [f"roles/{name}/meta/argument_specs.yml", f"roles/{name}/README.md"]
+    sources += [f"playbooks/{it}.yml" for it in playbooks]
+    further = (playbook_text(it) for it in playbooks if it != main_playbook(name))
+    return page("entry.md.in", ", ".join(sources), body=blocks(role_text(name), *further))
 
 
 ENTRIES = [*((it.kind, it.name) for it in plugins()), *(("role", it) for it in catalog.ROLES)]
+ENTRIES += [("playbook", it) for it in catalog.PLAYBOOKS]
 REFERENCE: dict[str, Callable[[], str]] = {
     "README.md": index_page,
     "errors.md": errors_page,

@@ -82,7 +82,8 @@ MOVE_OPTIONS = {
             "V(plain) only sends C(SENTINEL FAILOVER). Use it when the master is down. B(A running master keeps "
             "accepting writes until Sentinel demotes it, and those writes are lost.)",
             "V(auto) uses V(fenced) if it can. Otherwise it uses V(plain) if the Sentinels agree that the master is "
-            "down, or else V(coordinated) if Sentinel supports it. If none is possible, the task fails and says why.",
+            "down, or else V(coordinated) if Sentinel supports it and the module could log in to the nodes. If none is "
+            "possible, the task fails and says why.",
         ),
         default=AUTO,
         choices=(AUTO, *map(str, Strategy)),

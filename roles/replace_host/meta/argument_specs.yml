@@ -37,8 +37,8 @@ argument_specs:
         type: path
       replace_host_accept_loss:
         description:
-          - Whether to use new servers that are not empty. B(Their data is deleted.) This setting does not affect the
-            switchovers.
+          - Whether to use new servers that are not empty. B(Their data is deleted.) It also accepts one that lacks a
+            module of the master. This setting does not affect the switchovers.
         type: bool
         default: false
       replace_host_not_after:

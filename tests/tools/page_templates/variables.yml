@@ -11,7 +11,8 @@ redis_ha_delegate_to:
   description:
     - The host that connects to the Sentinels and nodes. Set it to a bastion or a Redis host if the controller cannot
       reach them.
-    - With a group or a list, the first host that is reachable and has redis-py is used.
+    - With a group or a list, the first host that is reachable and has redis-py is used. Hosts under maintenance are tried
+      last. The controller's environment variables, such as passwords, are not passed to another host.
   type: raw
   default: localhost
 redis_ha_run_once:

@@ -8,19 +8,13 @@ from __future__ import annotations
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard import catalog
 
 PLUGINS_PAGE = "plugins.md"
-GUESTS = {
-    **{("playbook", name): f"roles/{it.roles[0]}.md" for name, it in catalog.PLAYBOOKS.items() if it.roles},
-    ("playbook", "status"): "modules/status_info.md",
-    ("module", "replace_host_info"): "roles/replace_host.md",
-    ("module", "replication_marker"): "roles/postcheck.md",
-    ("module", "watch_failover"): "roles/drill.md",
-}
-"""What has a section on another's page: a playbook stands with what it runs, and a role's step with that role."""
+GUESTS = {("playbook", name): f"roles/{it.roles[0]}.md" for name, it in catalog.PLAYBOOKS.items() if it.roles}
+"""What has a section on another's page: a playbook stands with the role that it runs."""
 
 
 def has_own_page(kind: str, name: str) -> bool:
     """Whether the page is named after it. Otherwise it has a section there."""
-    return kind in ("module", "role") and (kind, name) not in GUESTS
+    return kind in ("module", "role", "playbook") and (kind, name) not in GUESTS
 
 
 def page_of(kind: str, name: str) -> str:
@@ -39,6 +33,6 @@ def address_of(kind: str, name: str, part: str = "") -> str:
     return page_of(kind, name) + anchor
 
 
-def guests_of(page: str, kind: str) -> list[str]:
-    """Return the modules or the playbooks that have a section on a page."""
-    return [name for (its_kind, name), home in GUESTS.items() if (its_kind, home) == (kind, page)]
+def playbooks_of(role: str) -> list[str]:
+    """Return the playbooks that have a section on a role's page."""
+    return [name for (_kind, name), home in GUESTS.items() if home == page_of("role", role)]

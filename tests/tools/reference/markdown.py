@@ -41,7 +41,7 @@ def section(heading: str, *parts: str, level: int = 2) -> str:
 
 def page(template: str, source: str, **parts: str) -> str:
     """Fill in a page template. `source` tells a contributor where to edit the text."""
-    note = f"<!-- `make generate` writes this page from {source} and {TEMPLATES.relative_to(ROOT)}/{template}. -->"
+    note = f"<!-- `make generate` writes this page from {source}, {TEMPLATES.relative_to(ROOT)}/{template} -->"
     return (TEMPLATES / template).read_text().format(note=note, **parts)
 
 

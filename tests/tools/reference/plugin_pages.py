@@ -11,7 +11,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard import ca
 from tools.reference.guides import guide_link
 from tools.reference.homes import PLUGINS_PAGE, page_of, title_of
 from tools.reference.markdown import NESTED, SHARED_PAGES, TOP, Renderer, blocks, facts, page, section, table, type_of
-from tools.reference.sources import COLLECTION, Plugin, fragment, paragraphs, plugins
+from tools.reference.sources import COLLECTION, Fields, Plugin, fragment, paragraphs, plugins
 
 ANSIBLE = "https://docs.ansible.com/projects/ansible/latest/"
 ANSIBLE_FRAGMENTS = {
@@ -25,8 +25,9 @@ ATTRIBUTES = {
     "diff_mode": "Diff mode (`--diff`)",
     "idempotent": "Idempotent",
     "action": "Action plugin",
-    "action_group": "`module_defaults`",
 }
+ATTRIBUTE_FRAGMENTS = ("attributes", "attributes.idempotent", "attributes.no_async")
+SHARED_SECTION = "README.md#what-all-modules-share"
 SUPPORT = {"full": "yes", "partial": "partly", "none": "no"}
 
 
@@ -34,23 +35,48 @@ def _options(plugin: Plugin, renderer: Renderer) -> Iterator[str]:
     extended = plugin.doc.get("extends_documentation_fragment", ())
     own = dict(sorted(plugin.doc["options"].items(), key=lambda item: not item[1].get("required")))
     others = []
-    for name, target in SHARED_PAGES.items():
-        if COLLECTION + name in extended:
-            shared = fragment(name)["options"]
-            # An option that the plugin describes in its own words stays on its page.
-            own = {key: it for key, it in own.items() if it["description"] != shared.get(key, {}).get("description")}
-            links = ", ".join(f"[`{option}`]({renderer.base}{target}#{option})" for option in shared)
-            others.append(f"the [{target.removesuffix('.md').replace('-', ' ')}]({renderer.base}{target}): {links}")
-    others += [ANSIBLE_FRAGMENTS[name] for name in extended if not name.startswith(COLLECTION)]
+    for name in (name for name in (*SHARED_PAGES, "brief") if COLLECTION + name in extended):
+        shared = fragment(name)["options"]
+        # An option that the plugin describes in its own words stays on its page.
+        own = {key: it for key, it in own.items() if it["description"] != shared.get(key, {}).get("description")}
+        target = SHARED_PAGES.get(name, SHARED_SECTION)
+        title = target.removesuffix(".md").replace("-", " ")
+        others.append(f"{f'the [{title}]' if name in SHARED_PAGES else f'[`{name}`]'}({renderer.base}{target})")
     yield renderer.fields("Option", own)
-    yield from (f"It also takes {other}." for other in others)
+    yield f"It also takes {' and '.join(others)}." if others else ""
+    yield from (f"It takes {ANSIBLE_FRAGMENTS[name]}." for name in extended if not name.startswith(COLLECTION))
 
 
 def _features(plugin: Plugin, renderer: Renderer) -> Iterator[tuple[str, str, str]]:
+    usual = {str(it["description"]) for part in ATTRIBUTE_FRAGMENTS for it in fragment(part)["attributes"].values()}
     for name, attribute in sorted(plugin.doc.get("attributes", {}).items()):
-        general = [] if attribute["support"] != "full" else paragraphs(attribute["description"])
+        is_news = attribute["support"] == "full" and str(attribute["description"]) not in usual
+        general = paragraphs(attribute["description"]) if is_news else []
         details = renderer.text([*general, *paragraphs(attribute.get("details", []))], " ")
-        yield ATTRIBUTES.get(name, f"`{name}`"), SUPPORT.get(attribute["support"], attribute["support"]), details
+        if name != "action_group":
+            yield ATTRIBUTES.get(name, f"`{name}`"), SUPPORT.get(attribute["support"], attribute["support"]), details
+
+
+def _own(plugin: Plugin, key: str) -> list[str]:
+    """Return a plugin's notes or requirements, without those that the index has for all."""
+    return [it for it in plugin.doc.get(key, ()) if it not in fragment("connection")[key]]
+
+
+def _shared_returns() -> Fields:
+    returns = next(it for it in plugins() if it.name == "cordon").returns
+    return {name: returns[name] for name in ("remedy", "remedy_commands")}
+
+
+def shared_by_modules() -> str:
+    """Render what the pages of the modules leave out, because it holds for all."""
+    connection = fragment("connection")
+    group = fragment("connection.action_group")["attributes"]["action_group"]["description"]
+    return blocks(
+        f"They need {TOP.text(connection['requirements'], ', and ')}.",
+        _bullets([*connection["notes"], group.replace("this module and the others", "all modules")], TOP),
+        TOP.fields("Option", fragment("brief")["options"]),
+        TOP.fields("Return value", _shared_returns()),
+    )
 
 
 def _see_also(plugin: Plugin) -> Iterator[str]:
@@ -66,13 +92,15 @@ def _bullets(items: list[str], renderer: Renderer) -> str:
 def plugin_text(plugin: Plugin, level: int) -> str:
     """Render a module or another plugin. With `level` 1 it begins a page, and with 2 it is a section of one."""
     renderer = TOP if page_of(plugin.kind, plugin.name) == PLUGINS_PAGE else NESTED
+    shared = {key: it["description"] for key, it in _shared_returns().items()}
+    returns = {key: it for key, it in plugin.returns.items() if it["description"] != shared.get(key)}
     parts = {
         "Options": blocks(*_options(plugin, renderer)),
         "Examples": f"```yaml\n{plugin.examples}\n```",
         "Ansible features": table(("Feature", "Supported", "Details"), _features(plugin, renderer)),
-        "Requirements": _bullets(plugin.doc.get("requirements", []), renderer),
-        "Notes": _bullets(plugin.doc.get("notes", []), renderer),
-        "Return values": renderer.fields("Key", plugin.returns),
+        "Requirements": _bullets(_own(plugin, "requirements"), renderer),
+        "Notes": _bullets(_own(plugin, "notes"), renderer),
+        "Return values": renderer.fields("Key", returns),
         "See also": _bullets(list(_see_also(plugin)), renderer),
     }
     return section(

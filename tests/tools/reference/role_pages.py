@@ -7,25 +7,27 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
+from typing import Any
 
 from ansible.module_utils.common.yaml import yaml_load
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.move_options import MOVE_OPTIONS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard import catalog
 from tools.reference.guides import guide_link
-from tools.reference.homes import guests_of, page_of, title_of
-from tools.reference.markdown import NESTED, TEMPLATES, TOP, Renderer, page, section, table
-from tools.reference.sources import COLLECTION, RESULT, ROOT, Fields, entry_points, fragment, playbook, role_results
+from tools.reference.homes import playbooks_of, title_of
+from tools.reference.markdown import NESTED, TEMPLATES, TOP, Renderer, blocks, page, section, table
+from tools.reference.sources import COLLECTION, RESULT, ROOT, Fields, entry_points, playbook, role_results
 
 README_TABLE = re.compile(r"(<!-- BEGIN generated.*?-->\n).*?(<!-- END generated -->)", re.DOTALL)
-CONNECTION = (
-    "Set `redis_ha_sentinels`, and any passwords and TLS settings, with the "
-    "[connection variables](../connection-options.md). The [shared variables](../variables.md) also apply."
-)
+CONNECTION = "Set `redis_ha_sentinels`, passwords and TLS with the [connection variables](../connection-options.md)."
+ROUTING = ("delegate_to", "run_once", "python_interpreter")
+"""The shared variables that say where a role runs."""
+OF_A_WINDOW = ("not_after", "confirm", "history_file", "report", "set_stats")
+"""The variables that most roles which change something describe as `move_back` does."""
 PLAYBOOK_VARIABLES = {
     "status": [f"redis_ha_{it}" for it in ("master_name", "fail_on", "min_sentinels", "max_lag_bytes", "delegate_to")],
     "history": ["failover_history_file", "redis_ha_master_name"],
     "fleet": list(catalog.FLEET_PLAY_VARIABLES),
-    "fleet_report": ["fleet_hosts", "report_title", "report_directory", "report_name", "report_formats"],
+    "fleet_report": ["fleet_hosts"],
 }
 """The variables of playbooks that the tables of their roles do not cover."""
 
@@ -61,33 +63,56 @@ def _links(kind: str, names: Iterable[str]) -> str:
 
 def main_playbook(role: str) -> str:
     """Return the playbook that runs a role, or nothing if it has none."""
-    names = guests_of(page_of("role", role), "playbook")
+    names = playbooks_of(role)
     return next((name for name in names if name == role or name in catalog.CHANGING), "")
 
 
 def _inner_roles(role: str) -> str:
-    inner = catalog.ROLES[role].runs
-    return (
-        f"The variables of the roles that it runs also apply, unless it sets them from its own: {_links('role', inner)}."
-        if inner
-        else ""
-    )
+    # The role rolling sets the variables of move_back from its own.
+    inner = [name for name in catalog.ROLES[role].runs if name != "move_back"]
+    return f"The variables of {_links('role', inner)} also apply." if inner else ""
 
 
-def _switchover_variables(role: str) -> list[str]:
-    return [f"{role}_{own}" for option, own in catalog.ROLES[role].move.items() if option != "not_after"]
+def _window_field(role: str, option: str) -> dict[str, Any]:
+    """Return the description of a variable with ROLE in place of the role's name; nothing if the role lacks it."""
+    field = _own_variables(role).get(f"{role}_{option}", {})
+    return field and {**field, "description": [it.replace(f"_{role})", "_ROLE)") for it in field["description"]]}
+
+
+def _described_elsewhere(role: str) -> dict[str, dict[str, str]]:
+    """Return the variables that a role has in common with others, in groups, each with the target of its link."""
+    moves = {own: option for option, own in catalog.ROLES[role].move.items() if option != "not_after"}
+    window = [it for it in OF_A_WINDOW if _window_field(role, it) == _window_field("move_back", it)]
+    routing = [it for it in ROUTING if role != "report" and f"{role}_{it}" in _own_variables(role)]
+    return {
+        "The switchover": {f"{role}_{own}": f"switchover-options.md#{option}" for own, option in moves.items()},
+        "The maintenance window": {f"{role}_{it}": "variables.md#the-maintenance-window" for it in window},
+        "Where it runs": {f"{role}_{it}": "variables.md#shared" for it in routing},
+    }
+
+
+def _common_variables(groups: dict[str, dict[str, str]], variables: Fields) -> str:
+    def link(name: str, target: str) -> str:
+        short = variables[name]["short_name"]
+        return f"[`{name}`](../{target})" + (f" (`{short}`)" if short else "")
+
+    lines = [f"- {title}: {', '.join(map(link, them, them.values()))}" for title, them in groups.items() if them]
+    has_short_names = any(variables[name]["short_name"] for them in groups.values() for name in them)
+    lead = f"These are the same in other roles{'. Short names are in brackets' * has_short_names}:"
+    return blocks(lead, "\n".join(lines)) if lines else ""
 
 
 def _role_sections(role: str) -> Iterator[str]:
     variables = _with_short_names(_own_variables(role), role)
-    switchover = {name: variables.pop(name) for name in _switchover_variables(role)}
+    groups = _described_elsewhere(role)
+    own = {name: it for name, it in variables.items() if not any(name in them for them in groups.values())}
     connection = CONNECTION if "redis_ha_sentinels" in catalog.specs(role) else ""
     readme = (ROOT / f"roles/{role}/README.md").read_text()
     if main_playbook(role):
         yield playbook_text(main_playbook(role))
     yield section("Example", *re.findall(r"^```yaml\n.*?^```$", readme, re.MULTILINE | re.DOTALL))
-    yield section("Variables", connection, _inner_roles(role), NESTED.fields("Variable", variables))
-    yield section("Switchover settings", NESTED.fields("Variable", switchover))
+    lead = f"{connection} {_inner_roles(role)}".strip()
+    yield section("Variables", lead, NESTED.fields("Variable", own), _common_variables(groups, variables))
     yield section("Results", NESTED.fields("Variable", role_results(role)))
     for name, entry in entry_points(role).items():
         if name != "main":
@@ -127,25 +152,19 @@ def _playbook_variables(name: str) -> Fields:
     return _with_short_names({key: known[key] for key in PLAYBOOK_VARIABLES.get(name, ())})
 
 
-def playbook_text(name: str) -> str:
-    """Render the section on a playbook."""
+def playbook_text(name: str, level: int = 2) -> str:
+    """Render a playbook. With `level` 1 it begins a page, and with 2 it is a section of its role's page."""
     header = playbook(name)
     summary, *description = header.paragraphs
-    role = next((it for it in catalog.ROLES if main_playbook(it) == name), "")
-    variables = f"It takes [the variables of the role {role}](#variables)." if role else ""
-    how = (
-        "Pass variables with `-e`, under their [short or full names](../variables.md#short-names), or set them in the "
-        "inventory under their full names."
-    )
-    if name == "status":
-        how += " `sentinels`, passwords and TLS settings are [connection options](../connection-options.md)."
+    is_of_role = any(main_playbook(it) == name for it in catalog.ROLES)
     return section(
         title_of("playbook", name),
-        "" if role else f"`{COLLECTION}{name}`: {summary}",
+        "" if is_of_role else f"`{COLLECTION}{name}`: {summary}",
         "\n".join(["```text", *header.commands, "```"]),
         *description,
-        f"{variables} {how}".strip(),
+        blocks(guide_link("playbook", name), CONNECTION) if level == 1 else "",
         NESTED.fields("Variable", _playbook_variables(name)),
+        level=level,
     )
 
 
@@ -153,14 +172,18 @@ def variables_page() -> str:
     """Render the page of the variables that several roles share."""
     variables = _with_short_names(_shared_variables())
     shared = {f"redis_ha_{name}": variables.pop(f"redis_ha_{name}") for name in catalog.COMMON_ROLE_OPTIONS}
-    connection = (f"[`redis_ha_{name}`](connection-options.md#{name})" for name in fragment("connection")["options"])
+    moves = [name for name, option in MOVE_OPTIONS.items() if option.is_shared]
+    shared = {name: it for name, it in shared.items() if name.removeprefix("redis_ha_") not in moves}
+    variables = {name: it for name, it in variables.items() if name not in PLAYBOOK_VARIABLES["fleet"]}
+    window = {f"ROLE_{it}": _window_field("move_back", it) for it in OF_A_WINDOW}
     roles = (
         (TOP.link("role", it), ", ".join(f"`{name}`" for name in role_results(it))) for it in sorted(catalog.ROLES)
     )
     return page(
         "variables.md.in",
         "tests/tools/page_templates/variables.yml",
-        connection=", ".join(connection),
+        moves=", ".join(f"[`redis_ha_{name}`](switchover-options.md#{name})" for name in moves),
+        window=TOP.fields("Variable", window),
         shared=TOP.fields("Variable", shared),
         other=TOP.fields("Variable", variables),
         roles=table(("Role", "Variables that it sets"), roles),
