@@ -769,6 +769,9 @@ releases:
         - failover and drill roles - if a condition skips the role, ``precheck_result``
           and ``postcheck_result`` stay undefined. Test whether the role's own result
           is skipped.
+        - failover role - with ``target`` or ``avoid``, a failed ``takeover_*`` check
+          refuses the run only if the master has to move. The error code is then the
+          name of that check, and no longer ``precheck_failed``.
         - recover - if all Sentinels have restarted or were reset since the master
           last answered, it is refused with ``loss_not_accepted``. Start the master
           as the message says. To give up the writes that only it has, set ``target``
@@ -786,13 +789,18 @@ releases:
           to cover more, or if your own tasks read them.
         - rolling - ``upgrade`` stops if it installs nothing new, and dnf cannot read
           the repository that has the servers' packages. Repair that repository.
+        - rolling - a node that restarts as a master is made a replica at once, while
+          your maintenance tasks still run, so it refuses their writes. Write to the
+          master instead. After a failed run, the watcher goes on until the node has
+          restarted, or ``rolling_timeout`` has passed.
         - rolling - a second run on the same nodes is refused, and so is a switchover
           to the host that is being maintained. Use one run with ``rolling_serial``,
           and move a master back in ``rolling_after_tasks``. Your tasks see the run's
           connections to the nodes, whose names begin with ``redis_ha.sentinel:``.
         - rolling - if ``rolling_hosts`` has a master's host, the run also logs in
-          to the hosts of that master's other nodes, within ``--limit``, to keep the
-          edits of their ``redis.conf``. If it cannot, it says so and goes on.
+          to the hosts of that master's other nodes, with ``become`` and within ``--limit``,
+          to keep the edits of their ``redis.conf``. If it cannot, it says so and
+          goes on.
         - rolling - if you edit your task file or ``rolling_packages`` before you
           resume, the finished hosts are maintained again. To leave them out, set
           ``rolling_hosts`` and ``rolling_resume_with_new_hosts=true``.
@@ -805,9 +813,9 @@ releases:
           while a node is down. Lower the setting, or waive ``min_replicas``.
         - rolling - the plan is refused if a replica has skipped commands of its master,
           because a restart would hide that. Follow the printed remedy, or set ``rolling_move_accept_loss``.
-        - rolling - the run stops at the first host on which ``appendonly`` or ``save``
-          has been turned off, or ``dir`` has become read-only. If you mean it, waive
-          ``takeover_settings`` or ``dir_writable``.
+        - rolling - the run stops at the first host on which ``appendonly`` or all
+          persistence has been turned off, or ``dir`` has become read-only. If you
+          mean it, waive ``takeover_settings`` or ``dir_writable``.
         - rolling - the run stops before it restarts a node that cannot save its role
           while clients keep writing to that node's address. Point them to Sentinel
           or a proxy, or waive ``refused_clients``. If a node takes a write as a second

@@ -17,6 +17,8 @@ from .text import listed
 
 Result = Mapping[str, Any]
 
+TAKEOVER = ("takeover_data", "takeover_users", "takeover_replication", "takeover_modules", "takeover_settings")
+"""Checks of what a replica would do as the master. They do not matter to a run in which the master stays."""
 NOT_KNOWN_WHY = "no message was returned"
 DEFERRED = "The run stops here. Its last task says why."
 """The message of a task whose role fails again after its summary, and gives the cause and the remedy then."""
@@ -75,4 +77,4 @@ def waive(health: Result, waivers: Any) -> dict[str, Any]:
 
 def waived_comparisons(way_back: object) -> list[str]:
     """Return the ``takeover_*`` checks that a failback command waives."""
-    return re.findall(r"\btakeover_(?:data|users|replication|modules|settings)\b", str(way_back))
+    return re.findall(rf"\b(?:{'|'.join(TAKEOVER)})\b", str(way_back))

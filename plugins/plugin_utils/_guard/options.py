@@ -126,6 +126,7 @@ class Reader:
             found["precheck"] |= {
                 "waivers": [*options["waivers"], *(["takeover_data"] if move["accept_loss"] else [])],
                 "strategy": move["strategy"],
+                "may_stay": bool(options.get("target") or options.get("avoid")),
             }
         if "postcheck" in found and options.get("postcheck", True):
             _refuse_out_of_range(found["postcheck"])

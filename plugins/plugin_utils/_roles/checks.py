@@ -13,7 +13,7 @@ from typing import Any
 
 from ...module_utils._model.command_line import steps_of
 from ...module_utils._model.condition import DENIES_ACCESS
-from .._common.results import NOT_KNOWN_WHY, Result, is_waived, unless_skipped, waive
+from .._common.results import NOT_KNOWN_WHY, TAKEOVER, Result, is_waived, unless_skipped, waive
 from .._records.health import Check, Health, root_causes
 from .._records.parser import parse
 from .._terminal.checks import check_lines
@@ -21,6 +21,8 @@ from .._terminal.clients import client_lines
 
 CURED_BY_A_MOVE = ("master_writable",)
 """Checks that fail because of the master's host. A switchover fixes them, so they do not block it."""
+REPEATED_BY_A_MOVE = (*TAKEOVER, "included_users", "module_arguments")
+"""Checks of harm that only a switchover does. The module failover refuses for them too, if the master has to move."""
 
 
 def waivers_for_a_move(health: Health, waivers: Sequence[str]) -> list[str]:
@@ -38,13 +40,17 @@ def precheck(result: Result, options: Result, before_a_move: bool = False, is_ve
     """Judge from a health_check result whether the master is ready for a switchover.
 
     Return terminal ``lines`` and a ``failure`` message, which is empty on a pass. With ``before_a_move``, failures that
-    the switchover itself will fix are ignored.
+    the switchover itself will fix are ignored. With ``may_stay`` in ``options``, the master may already be where it
+    should be. Only the module can tell, so the failures that it finds again are left to it.
     """
     if "checks" not in result:
         return {"lines": [], "failure": result.get("msg") or NOT_KNOWN_WHY}
     health = parse(Health, result)
     waivers = waivers_for_a_move(health, options["waivers"]) if before_a_move else options["waivers"]
-    verdict = _verdict(result["checks"], waivers, f"{options['master_name']} is not ready for a switchover", is_verbose)
+    failed = {check.name for check in health.unwaived(waivers)}
+    left = failed if options.get("may_stay") and failed.issubset(REPEATED_BY_A_MOVE) else ()
+    checks = [check for check in result["checks"] if check["name"] not in left]
+    verdict = _verdict(checks, waivers, f"{options['master_name']} is not ready for a switchover", is_verbose)
     # A plan lists the clients itself, with a forecast that knows the options of the switchover.
     clients = [] if verdict["failure"] or (before_a_move and not is_verbose) else client_lines(health.clients)
     artifacts = precheck_artifacts(health, options)

@@ -15,6 +15,7 @@ ROUTINE='^(Starting|Started|Stopping|Stopped|Failed to start) |Deactivated succe
 ROUTINE="$ROUTINE|repeated too quickly|Failed with result|FATAL CONFIG FILE ERROR|^[-+ _.|(\`]|^[0-9a-f]*$|^[0-9-]* [0-9:.]* .* (container|image) "
 ROUTINE="$ROUTINE|oO0Oo|version=|Configuration loaded|Server initialized|[Ss]upervis(ed|ion) |requested shutdown|ready to exit|Sentinel ID is"
 ROUTINE="$ROUTINE|WARNING.*(overcommit|Transparent|TCP backlog|authentication)|Connection with .* lost|signal-handler|Warning: no config"
+ROUTINE="$ROUTINE|CONFIG REWRITE executed with success|modifier in the user description"
 # The first word of a bad line may be a password. It is shown only if it is in DIRECTIVES, or begins with one of FAMILIES.
 DIRECTIVES='aclfile|appenddirname|appendfilename|appendfsync|appendonly|bind|daemonize|databases|dbfilename|dir|hz|include|loadmodule'
 DIRECTIVES="$DIRECTIVES|logfile|loglevel|masterauth|masteruser|maxclients|maxmemory|pidfile|port|primaryauth|replicaof|requirepass|save"

@@ -86,6 +86,19 @@ def test_refusal_of_a_loss_names_the_variable_that_accepts_it(skipped, play, pla
     assert accepted.succeeded, accepted.stdout
 
 
+def test_replicas_that_cannot_take_over_refuse_no_run_in_which_the_master_stays(play):
+    with Deployment(host=HOSTS, down_after_ms=30_000) as deployment:
+        master, replica, _other = deployment.nodes()
+        master.command("ACL", "SETUSER", "cron", "on", ">secret")
+        for given in ({"target": master.address}, {"avoid": replica.host}):
+            stayed = play("failover", deployment, **given)
+            assert (stayed.succeeded, "a switchover would be refused" in stayed.stdout) == (True, True), stayed.stdout
+        for given in ({"target": replica.address}, {"avoid": master.host}):
+            refused = play("failover", deployment, **given)
+            assert "add takeover_users to waivers" in refused.message, refused.stdout
+        assert deployment.master() is master
+
+
 def test_precheck_names_the_waiver_for_a_loss(skipped, play):
     assert "For this pre-check, add takeover_data to waivers" in " ".join(play("precheck", skipped).message.split())
     assert play("precheck", skipped, waivers="takeover_data").succeeded

@@ -66,6 +66,8 @@ def test_log_file_counts_only_since_the_restart_and_says_a_repeated_error_once(t
         logged(90, "# Before"),
         logged(9, "* Ready"),
         logged(9, "# Server initialized"),
+        logged(9, "# CONFIG REWRITE executed with success."),
+        logged(9, "* The 'default' user is disabled (there is no 'on' modifier in the user description). No error?"),
     ]
     lines += [logged(5, "# Unable to AUTH to MASTER: -WRONGPASS")] * 9
     lines += [

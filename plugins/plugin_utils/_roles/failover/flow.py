@@ -17,7 +17,7 @@ from ..._common.results import Result, is_deferred, waive
 from ..._records.health import WARNING, Check
 from ..._records.parser import parse
 from ..._records.switchover import Switchover
-from ..checks import postcheck, precheck, waived_for_a_move
+from ..checks import postcheck, precheck, waived_for_a_move, waivers_for_a_move
 from .conclusion import conclude, without_masked_failback
 from .results import DONE, RETRIED, Failure, TaskResults
 
@@ -60,6 +60,8 @@ def flow(registered: Result) -> dict[str, Any]:
     concluded = conclude(results, bool(results.error.raw))
     result = {**concluded.result, **without_masked_failback(concluded.result), "failure": concluded.failure}
     result.pop(RETRIED, None)
+    if result["outcome"] == "unchanged" and results.has_precheck:
+        result["notes"] = [*result["notes"], *_left_to_the_module(results)]
     return {
         "hook_failure": concluded.failure["msg"] if results.hook_failed else _failure_hook_message(results.hook_error),
         "window": {
@@ -71,6 +73,12 @@ def flow(registered: Result) -> dict[str, Any]:
             "failure": concluded.failure.get("msg", ""),
         },
     }
+
+
+def _left_to_the_module(results: TaskResults) -> list[str]:
+    """Return a warning for each failure of the pre-check that did not count, because the master has stayed."""
+    failed = results.before.unwaived(waivers_for_a_move(results.before, results.precheck_waivers))
+    return [str(warning(f"a switchover would be refused: {it.detail} (check {it.name})")) for it in failed]
 
 
 def _module_warnings(results: TaskResults) -> list[str]:

@@ -17,7 +17,7 @@ from ....module_utils._input.times import time_s
 from ....module_utils._model.abridged import abridged
 from ....module_utils._model.wording import NODE, PLURALS, counted, without_servers
 from ..._common.host_match import LookUp, host_part, no_dns
-from ..._common.results import Result
+from ..._common.results import TAKEOVER, Result
 from ..._records.health import Health, MasterView, root_causes
 from ..._records.parser import Names, parse
 from ..checks import CURED_BY_A_MOVE
@@ -293,12 +293,12 @@ def _starting_record(inputs: PlanInput, wanted: Sequence[str], groups: Sequence[
 
 def _rewritten_hosts(groups: Sequence[MasterGroup], record: Record) -> list[str]:
     """Return the hosts whose files a switchover or the failback may rewrite: those of all nodes of a moving master."""
-    return [
-        node.host
-        for group in groups
-        if any(it.address in (group.master, record.masters.get(group.name)) for it in group.possibly_on(record.hosts))
-        for node in group.nodes
-    ]
+    return [node.host for group in groups if _moves(group, record) for node in group.nodes]
+
+
+def _moves(group: MasterGroup, record: Record) -> bool:
+    """Return whether the master is on a host to maintain, or was there when the maintenance began."""
+    return any(it.address in (group.master, record.masters.get(group.name)) for it in group.possibly_on(record.hosts))
 
 
 def _begun(groups: Sequence[MasterGroup], record: Record) -> set[str]:
@@ -365,6 +365,7 @@ def _remaining_batches(
         group.name: ["fit_replicas"] for group in groups if _has_cordoned_replica_in_sync(group, cordoned)
     }
     excused |= {repair.group.name: repair.checks for repair in repairs}
+    excused |= {it.name: [*excused.get(it.name, ()), *TAKEOVER] for it in groups if not _moves(it, record)}
     unhealthy = _unhealthy(health, [*inputs.waivers, *CURED_BY_A_MOVE], excused)
     restored = [
         group.restored(in_hand, moving.get(group.name, "")) for group in with_stopped_sentinels(groups, in_hand)

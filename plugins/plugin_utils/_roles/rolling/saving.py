@@ -48,11 +48,13 @@ def lost_saving(before: Mapping[str, Sequence[str]], now: Saving, waivers: Colle
     """Say which nodes no longer save as they did, unless that is waived; otherwise return an empty text."""
 
     def lacking(name: str) -> str:
-        return abridged(node for node, it in now.items() if name in before.get(node, ()) and it.get(name) is False)
+        off = (node for node, it in now.items() if name in before.get(node, ()) and it.get(name) is False)
+        # An append-only file has all that a snapshot would have.
+        return abridged(node for node in off if not (name == "save" and now[node].get("appendonly")))
 
     found = [
-        f"{name} was on before, and is now off on {them}. A restart drops what was set only with CONFIG SET, so put it "
-        f"into the configuration file of every node. If you meant to turn it off, add {SETTINGS} to waivers."
+        f"{name} was on before, and is now off on {them}. If it was set only with CONFIG SET, which a restart drops, put "
+        f"it into the configuration file of every node. If you meant to turn it off, add {SETTINGS} to waivers."
         for name in ("appendonly", "save")
         if SETTINGS not in waivers and (them := lacking(name))
     ]

@@ -1,12 +1,14 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The last line of a pre-check that has passed."""
+"""When a pre-check passes, and its last line."""
 
 from __future__ import annotations
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.checks import precheck
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.config_files import FAILING_STARTS
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.takeover.comparison import ASPECTS
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.checks import REPEATED_BY_A_MOVE, precheck
 
 
 @pytest.mark.parametrize(
@@ -28,3 +30,21 @@ def test_persistence_warning_can_be_waived_but_clock_warning_cannot(name, label)
     assert (found["failure"], found["lines"][0].split()[:2]) == ("", [label, f"{name}:"])
     exported = found["artifacts"]["redis_ha_precheck"]
     assert (exported["waived"], exported["warnings"]) == (([name], []) if label == "waived" else ([], [name]))
+
+
+@pytest.mark.parametrize(
+    ("failed", "may_stay", "told"),
+    [
+        (["takeover_users"], False, ["takeover_users"]),
+        (["takeover_users", "module_arguments"], True, []),
+        (["takeover_users", "quorum"], True, ["takeover_users", "quorum"]),
+    ],
+)
+def test_harm_of_a_switchover_is_left_to_the_module_if_the_master_may_stay(failed, may_stay, told):
+    checks = [{"name": name, "status": "critical", "detail": f"{name} fails", "remedy": ""} for name in failed]
+    found = precheck({"checks": checks}, {"waivers": [], "master_name": "m", "may_stay": may_stay}, before_a_move=True)
+    assert [name for name in failed if name in found["failure"]] == told
+
+
+def test_only_checks_for_which_the_module_refuses_are_left_to_it():
+    assert set(REPEATED_BY_A_MOVE) == {*ASPECTS, *FAILING_STARTS}

@@ -560,3 +560,19 @@ def test_plan_output_shows_steps_and_worst_case_write_pause() -> None:
         "plan      demote the old master",
         "plan      writes pause for 1100 ms at most, unless the run is killed",
     ]
+
+
+@pytest.mark.parametrize(
+    ("outcome", "has_precheck", "waivers", "warns"),
+    [
+        ("unchanged", True, [], True),
+        ("unchanged", True, ["takeover_users"], False),
+        ("unchanged", False, [], False),
+        ("switched", True, [], False),
+    ],
+)
+def test_master_that_stays_is_told_if_it_could_not_move(outcome, has_precheck, waivers, warns):
+    before = {**BEFORE, "checks": [failed_check("takeover_users")]}
+    seen = {"before": before, "has_precheck": has_precheck, "precheck_waivers": waivers}
+    notes = flow({**seen, "move": {**SWITCHED, "outcome": outcome}})["window"]["result"]["notes"]
+    assert any("a switchover would be refused" in note for note in notes) == warns

@@ -1320,6 +1320,16 @@ def test_failed_config_file_backup_stops_batch() -> None:
     assert visit_with_files("redis-2", steps=("check", "copy_to_drain"), fails_at=1).stopped["stage"] == "edits"
 
 
+@pytest.mark.parametrize(
+    ("check", "host", "is_refused"),
+    [("takeover_users", "redis-1", True), ("takeover_users", "redis-2", False), ("quorum", "redis-2", True)],
+)
+def test_replica_that_cannot_take_over_refuses_only_a_maintenance_that_moves_the_master(check, host, is_refused):
+    health = [{"item": "shop", "checks": [{"name": check, "status": "critical", "detail": "so it is"}]}]
+    planned = plan(asked(MIXED, health=health, wanted=[host]))
+    assert (check in planned["refusal"], planned["order"]) == (is_refused, [] if is_refused else [host])
+
+
 def test_a_failed_precheck_shows_each_remedy_once() -> None:
     checks = [{"name": name, "status": "critical", "detail": name, "remedy": "Remove it."} for name in ("a", "b")]
     refusal = plan(asked(MIXED, health=[{"item": "shop", "checks": checks}]))["refusal"]
