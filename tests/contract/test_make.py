@@ -60,7 +60,7 @@ def collected(command: tuple[str, ...]) -> None:
     """Check that the command selects tests, and only from the files that it names."""
     words = [word for word in command[1:] if not word.startswith("--numprocesses")]
     ran = subprocess.run(
-        [sys.executable, "-m", "pytest", *words, "--collect-only", "-qq", "--no-cov", "--assert=plain"],
+        [sys.executable, "-m", "pytest", *words, "--collect-only", "--verbosity=-2", "--no-cov", "--assert=plain"],
         cwd=CHECKOUT,
         capture_output=True,
         text=True,

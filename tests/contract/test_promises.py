@@ -45,7 +45,17 @@ def selected() -> set[str]:
 
 
 def files_with_tests(tests: list[str], markers: str) -> set[str]:
-    command = [sys.executable, "-m", "pytest", "--collect-only", "-qq", "--assert=plain", "-m", markers, *tests]
+    command = [
+        sys.executable,
+        "-m",
+        "pytest",
+        "--collect-only",
+        "--verbosity=-2",
+        "--assert=plain",
+        "-m",
+        markers,
+        *tests,
+    ]
     collected = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     assert collected.returncode == 0, collected.stdout[-4000:]
     return set(re.findall(r"^(tests/\S+\.py): \d+$", collected.stdout, re.MULTILINE))

@@ -67,7 +67,8 @@ argument_specs:
         default: "~/.redis_ha_rolling.json"
       rolling_services:
         description:
-          - The services that V(restart) and V(upgrade) restart, in this order. If you do not set it, the run restarts each server's own systemd unit or container.
+          - The services that V(restart) and V(upgrade) restart, in this order.
+          - If you do not set it, the run restarts each server's own systemd unit or container.
           - Without systemd, it then restarts C(redis-server) and C(redis-sentinel), as far as the host's servers need them.
           - An empty list restarts nothing.
         type: list

@@ -116,8 +116,9 @@ def test_switchover_warns_with_working_remedy_when_target_denies_client_kill() -
         target = deployment.replicas()[0]
         target.command("ACL", "SETUSER", "mover", "-client|kill")
         with RoleCachingClient(deployment.nodes()) as keeper:
-            plan = run_module("failover", check_mode=True, **options_for(deployment, target=target.address, **MOVER))
-            result = move(deployment, target, **MOVER)
+            given = {**MOVER, "waivers": ["takeover_users"]}
+            plan = run_module("failover", check_mode=True, **options_for(deployment, target=target.address, **given))
+            result = move(deployment, target, **given)
             (warning,) = (note for note in result["notes"] if "stay open" in note)
             assert warning.startswith("warning: ")
             assert "it refuses CLIENT KILL" in warning
