@@ -246,6 +246,8 @@ def test_failover_stuck_on_dead_new_master_is_reported_with_working_recover_comm
         for sentinel in deployment.sentinels:
             sentinel.command("SENTINEL", "SET", "mymaster", "down-after-milliseconds", 2000)
         new, other = begin_failover_that_lingers(deployment, leader)
+        # If no Sentinel has heard from the new master, none can date its death, and recover asks for a decision.
+        deployment.wait_for(lambda: last.client().sentinel_master("mymaster")["runid"], 30, "an answer of the master")
 
         def host_dies() -> None:
             new.kill()
