@@ -105,7 +105,7 @@ class Chores:
         before = site.processes()
         boots = {name: host.boot_id() for name, host in site.hosts.items()}
         with site.writer():
-            assert re.search(r"Every host is done: .* 1 move\.", site.play("patch.yml"))
+            assert re.search(r"Every host is done: .*\n1 move\.", site.play("patch.yml"))
             assert not site.processes() & before
             assert {site.on(host, "dpkg-query -Wf '${Version}' chore") for host in site.addresses} == {"2"}
             assert [name for name, host in site.hosts.items() if host.boot_id() != boots[name]] == [site.nodes[1]]
