@@ -54,8 +54,8 @@ def test_documented_min_replicas_steps_keep_single_replica_master_writable(
         given = {"sentinels": pair.sentinel_addresses, "rolling_min_replicas": 0, "rolling_hosts": "redis-1"}
         given |= {"rolling_maintenance_tasks": str(RESTART), "restarter": restarter.url}
         planned = roll(workspace, tmp_path, check=True, **given)
-        assert planned.succeeded, planned.stdout
-        assert "mymaster may refuse writes while a node is down, because fewer replicas" in planned.stdout
+        assert not planned.succeeded, planned.stdout
+        assert "mymaster would refuse writes while a node is down, because fewer replicas" in planned.message
 
         send(lower)
         done = roll(workspace, tmp_path, **given)

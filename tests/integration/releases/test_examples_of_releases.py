@@ -29,8 +29,9 @@ from lab.runners.playbooks import Workspace
 
 pytestmark = pytest.mark.timeout(1800)
 OF_TODAY = {command for block in code_blocks() for command in block.commands}
-COMMANDS = sorted(set(documented_examples()["commands"]) - OF_TODAY)
-"""The tests of the pages run those that the pages still show."""
+OF_LAST_RELEASE = sorted(documented_examples()["commands"])
+COMMANDS = [command for command in OF_LAST_RELEASE if command not in OF_TODAY] or OF_LAST_RELEASE[:1]
+"""The tests of the pages run those that the pages still show. If that is all of them, one keeps this test in use."""
 
 
 @pytest.fixture(scope="module")
