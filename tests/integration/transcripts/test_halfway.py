@@ -116,7 +116,7 @@ def test_ctrl_c_just_after_a_switchover_was_shown_keeps_its_result(site):
             f"{LOGIN} PYTHONUNBUFFERED=1 setsid -w bash -c {started} 2>&1 | while read -r line; do {ctrl_c}; done"
         )
     assert "changed: [redis-1 -> localhost]" not in interrupted, "the drain had not ended"
-    assert "1 move. No acknowledged write was lost" in interrupted.partition(CUT_SHORT)[2], interrupted
+    assert "1 move.\nNo acknowledged write was lost" in interrupted.partition(CUT_SHORT)[2], interrupted
     status, resumed = site.type(f"{LOGIN} {command}")
     assert (status, "1 move. No acknowledged write was lost." in resumed) == (0, True), resumed
 
