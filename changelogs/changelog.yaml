@@ -772,6 +772,9 @@ releases:
         - failover role - with ``target`` or ``avoid``, a failed ``takeover_*`` check
           refuses the run only if the master has to move. The error code is then the
           name of that check, and no longer ``precheck_failed``.
+        - playbooks - every play sets the strategy ``linear``, so that they work with
+          ``strategy = free`` in ansible.cfg. They no longer use Mitogen either. If
+          you need it to reach a delegate, run the roles from your own play.
         - recover - if all Sentinels have restarted or were reset since the master
           last answered, it is refused with ``loss_not_accepted``. Start the master
           as the message says. To give up the writes that only it has, set ``target``
@@ -837,7 +840,6 @@ releases:
           and ``redis_ha_recover``.
         - If a Sentinel on another host listed a server as 127.0.0.1, the modules
           connected to their own host, or told other hosts to follow that address.
-        - playbooks - they work with ``strategy = free`` in ansible.cfg.
         - recover - a promoted node that a Sentinel listed twice was made a replica
           of itself within 30 s of a successful run.
         - recover - among equally fresh replicas, it passes over one that has skipped

@@ -288,8 +288,11 @@ def test_unreachable_delegate_is_skipped_under_mitogen(site):
     site.write("host_vars/stg1", {"ansible_ssh_executable": "/bin/false"})
     site.write("host_vars/stg2", {"ansible_connection": "local"})
     mitogen = {"ANSIBLE_STRATEGY": "mitogen_linear", "ANSIBLE_STRATEGY_PLUGINS": str(plugins)}
-    status, output = site.run("precheck --limit staging -e redis_ha_delegate_to=stg1,stg2", **mitogen)
-    assert (status, "stg1 is unreachable" in output) == (0, True)
+    # The collection's playbooks set their own strategy.
+    site.write("own.yml", [{"hosts": "staging", "gather_facts": False, "roles": ["redis_ha.sentinel.precheck"]}])
+    command = "ansible-playbook -i hosts own.yml -e redis_ha_delegate_to=stg1,stg2"
+    status, output = site.workspace.type(command, **mitogen)
+    assert (status, "stg1 is unreachable" in output) == (0, True), output
 
 
 def test_drill_over_ssh_reports_stderr_of_failed_stop_command(site):

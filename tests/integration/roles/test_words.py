@@ -298,8 +298,8 @@ def test_role_tasks_use_every_option_and_do_not_bypass_validation(role):
     assert read - by_plugins == options - READ_LATE - by_plugins
     # The actions read where and how often their modules run. A rolling maintenance also passes that on to another role.
     in_templates = READ_LATE if role == "rolling" else READ_LATE - {"delegate_to", "python_interpreter", "run_once"}
-    # The action rolling_steps reads this one. tests/integration/hosts shows that it is followed.
-    in_templates -= {"services"}
+    # The action rolling_steps reads these. tests/integration/hosts shows that they are followed.
+    in_templates -= {"services", "packages"}
     # The guard has these only with their secrets masked.
     in_templates |= {"stop_command", "start_command"}
     assert set(re.findall(rf"(?<![\w.])(?<!decide\('){role}_(\w+)", templates)) & options == options & in_templates

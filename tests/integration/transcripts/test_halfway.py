@@ -118,7 +118,7 @@ def test_ctrl_c_just_after_a_switchover_was_shown_keeps_its_result(site):
     assert "changed: [redis-1 -> localhost]" not in interrupted, "the drain had not ended"
     assert "1 move.\nNo acknowledged write was lost" in interrupted.partition(CUT_SHORT)[2], interrupted
     status, resumed = site.type(f"{LOGIN} {command}")
-    assert (status, "1 move. No acknowledged write was lost." in resumed) == (0, True), resumed
+    assert (status, "1 move.\nNo acknowledged write was lost." in resumed) == (0, True), resumed
 
 
 def test_failover_shows_its_summary_once_even_if_the_last_hook_loses_its_host(site):
