@@ -88,7 +88,8 @@ def test_rolling_maintenance_on_read_only_files_warns_and_loses_no_write(is_reme
         )
         assert run.succeeded, run.stdout
         assert ("may restart as a second master" in run.stdout.partition("hosts are done")[0]) is not is_remedied
-        assert ("No acknowledged write was lost." in run.stdout) is is_remedied
+        assert ("was demoted before it took a write" in run.stdout) is not is_remedied, run.stdout
+        assert "No acknowledged write was lost." in run.stdout
         assert (restarter.started_with[old] is not None) is is_remedied, "it came back as a replica"
         assert [node.command("ROLE")[0] for node in three.nodes()].count("master") == 1
         assert is_remedied or {node: node.config_path.read_text() for node in three.nodes()} == files
