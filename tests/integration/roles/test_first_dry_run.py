@@ -28,7 +28,9 @@ def test_dry_run_lists_all_that_a_master_with_an_unresolvable_name_needs(workspa
         first = deployment.master()
         command = f"ansible-playbook redis_ha.sentinel.failover -e sentinels={deployment.sentinel_addresses[0]}"
         command += " -e master_name=mymaster"
-        said = " ".join(deployment.type(workspace, f"{command} --check").split())
+        status, refused = workspace.type(f"{command} --check")
+        assert (status, "set failover_strategy to coordinated" in refused) == (2, True), refused
+        said = " ".join(deployment.type(workspace, f"{command} --check -e failover_strategy=coordinated").split())
         assert "does not prevent" not in said
         assert "its post-check and the failback may fail" in said
         assert "(delegate_to)" not in said
