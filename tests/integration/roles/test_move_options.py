@@ -41,9 +41,7 @@ def test_a_failback_passes_the_options_to_the_module(deployment: Deployment, wor
 def test_rolling_maintenance_passes_switchover_options_to_drain_and_failback(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
-    # The steps keep their modules' results in Ansible's temporary folder.
-    steps = "{{ lookup('config', 'DEFAULT_LOCAL_TMP') | dirname }}/*/redis_ha_batch_*"
-    (tmp_path / "tasks.yml").write_text(json.dumps([{"shell": f"cp {steps} {tmp_path}/steps.json"}]))
+    (tmp_path / "tasks.yml").write_text(json.dumps([{"shell": f"cp {tmp_path}/state.json {tmp_path}/drained.json"}]))
     master = deployment.master()
     given = {
         "sentinels": deployment.sentinel_addresses,
@@ -64,6 +62,7 @@ def test_rolling_maintenance_passes_switchover_options_to_drain_and_failback(
     assert run.succeeded, run.stdout
     assert deployment.master() is master
     (back,) = (moved for task in run.results("Move the masters") for moved in task.get("results", ()))
-    away = json.loads((tmp_path / "steps.json").read_text())["seen"]["drain"]
-    for moved in (away, back):
-        assert moved["invocation"]["module_args"].items() >= {**ASKED, "timeout": 77}.items()
+    assert back["invocation"]["module_args"].items() >= {**ASKED, "timeout": 77}.items()
+    # The module repeats in its failback command the options that it was given.
+    (away,) = json.loads((tmp_path / "drained.json").read_text())["moves"]
+    assert all(f"{name}={value}" in away["way_back"] for name, value in {**ASKED, "timeout": 77}.items()), away
