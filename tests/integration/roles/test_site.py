@@ -49,7 +49,10 @@ class Site:
         return path
 
     def run(self, words, **environment):
-        status, output = self.workspace.type(f"ansible-playbook -i hosts redis_ha.sentinel.{words}", **environment)
+        return self.run_playbook(f"redis_ha.sentinel.{words}", **environment)
+
+    def run_playbook(self, words, **environment):
+        status, output = self.workspace.type(f"ansible-playbook -i hosts {words}", **environment)
         assert PASSWORD not in output
         assert "UNREACHABLE" not in output, output
         print(output)
@@ -290,8 +293,7 @@ def test_unreachable_delegate_is_skipped_under_mitogen(site):
     mitogen = {"ANSIBLE_STRATEGY": "mitogen_linear", "ANSIBLE_STRATEGY_PLUGINS": str(plugins)}
     # The collection's playbooks set their own strategy.
     site.write("own.yml", [{"hosts": "staging", "gather_facts": False, "roles": ["redis_ha.sentinel.precheck"]}])
-    command = "ansible-playbook -i hosts own.yml -e redis_ha_delegate_to=stg1,stg2"
-    status, output = site.workspace.type(command, **mitogen)
+    status, output = site.run_playbook("own.yml -e redis_ha_delegate_to=stg1,stg2", **mitogen)
     assert (status, "stg1 is unreachable" in output) == (0, True), output
 
 
