@@ -91,24 +91,12 @@ class OwnHostAction(WindowAction):
             return {"failed": True, "msg": no_package_message(look, unowned)}
         if (refreshed := self._refresh_lists()).get("failed"):
             return refreshed
-        if (installed := self._install(look)).get("failed"):
-            return installed
-        if skipped := re.search("Ignoring repositories: (.*)", refreshed.get("stderr", "")):
-            text = f"dnf could not read these repositories, which may have a newer version: {skipped[1]}."
-            if not (installed["changed"] or self._has_readable_source(look, skipped[1])):
-                return {"failed": True, "msg": f"Nothing was installed, and {text} Repair or disable them."}
-            self.terminal.show(f"Warning: On {self.variables['inventory_hostname']}, {text}")
-        return {**seen, **installed}
+        skipped = re.search("Ignoring repositories: (.*)", refreshed.get("stderr", ""))
+        installed = self._install(look, skipped[1] if skipped else "")
+        return installed if installed.get("failed") else {**seen, **installed}
 
-    def _has_readable_source(self, look: Look, skipped: str) -> bool:
-        """Return whether a repository other than the ``skipped`` ones offers the servers' installed packages."""
-        facts, manager = look.facts, self.variables["ansible_facts"]["pkg_mgr"]
-        offered = (f"{name}-{version}" for name, version in facts.installed.items() if name in facts.own_package)
-        argv = [manager, "-q", "--cacheonly", f"--disablerepo={skipped.replace(' ', '')}", "repoquery", *offered]
-        result = self._execute_module("ansible.legacy.command", {"argv": argv}, task_vars=self.variables)
-        return bool(result.get("stdout"))
-
-    def _install(self, look: Look) -> dict[str, Any]:
+    def _install(self, look: Look, skipped_repositories: str) -> dict[str, Any]:
+        doubt = f"dnf could not read these repositories, which may have a newer version: {skipped_repositories}."
         own, others = packages.installs(look)
         is_changed = False
         # The servers' packages would restart their services, and wait for ever for a node that cannot stop.
@@ -123,6 +111,11 @@ class OwnHostAction(WindowAction):
             if result.get("changed") and look.facts.systemd:
                 self._run_script("redis_ha_restart.sh", ["reload"])
             is_changed = is_changed or bool(result.get("changed"))
+            # Any of them may have the fix: a distribution offers it in another repository than the installed version.
+            if names and skipped_repositories and not is_changed:
+                return {"failed": True, "msg": f"Nothing was installed, and {doubt} Repair or disable them."}
+        if skipped_repositories:
+            self.terminal.show(f"Warning: On {self.variables['inventory_hostname']}, {doubt}")
         return {"changed": is_changed}
 
     def restart(self) -> dict[str, Any]:

@@ -73,18 +73,30 @@ def test_host_without_the_fix_says_so_and_the_summary_warns_of_different_builds(
         assert "Warning: the servers run different builds" in run.stdout
 
 
-def test_repository_that_dnf_skips_stops_an_upgrade_only_if_the_servers_come_from_it(workspace):
+def test_repository_that_dnf_skips_stops_an_upgrade_that_finds_nothing_new(workspace):
+    skipped = "dnf could not read these repositories, which may have a newer version:"
+    other = "/etc/yum.repos.d/other.repo"
     with Site(workspace, DNF) as site:
-        site.b.write("/etc/yum.repos.d/other.repo", "[other]\nname=other\nbaseurl=http://127.0.0.1:8080/gone\n")
-        site.b.run("ln -sfn 1 /srv/rpm/published")
-        unrelated = roll(site, "upgrade", **ONLY_B)
-        assert unrelated.succeeded, unrelated.stdout
-        assert "dnf could not read these repositories, which may have a newer version: other." in unrelated.stdout
-        site.b.run("rm /etc/yum.repos.d/other.repo; ln -sfn missing /srv/rpm/published")
+        # As in a distribution, one repository has the installed version, and another one the fix.
+        site.b.write("/etc/yum.repos.d/base.repo", "[base]\nname=base\nbaseurl=http://127.0.0.1:8080/1\ngpgcheck=0\n")
+        site.b.run("ln -sfn missing /srv/rpm/published")
+        before = site.processes()
         stopped = roll(site, "upgrade", **ONLY_B)
-        assert "dnf could not read these repositories, which may have a newer version: lab." in stopped.message
+        assert not stopped.succeeded, stopped.stdout
+        assert f"Nothing was installed, and {skipped} lab. Repair or disable them." in stopped.message
+        assert not starts_since(site, before)
+
         site.b.run("ln -sfn 2 /srv/rpm/published")
-        assert "redis-b: redis 7.0.15-2.el9 was installed" in roll(site, "upgrade", **ONLY_B).stdout
+        site.b.write(other, "[other]\nname=other\nbaseurl=http://127.0.0.1:8080/gone\n")
+        repaired = roll(site, "upgrade", **ONLY_B)
+        assert repaired.succeeded, repaired.stdout
+        assert "redis-b: redis 7.0.15-2.el9 was installed" in repaired.stdout
+        assert f"Warning: On redis-b, {skipped} other." in repaired.stdout
+
+        site.b.run(f"echo enabled=0 >> {other}")
+        disabled = roll(site, "upgrade", **ONLY_B)
+        assert disabled.succeeded, disabled.stdout
+        assert skipped not in disabled.stdout
 
 
 def test_program_of_no_package_is_refused_until_the_packages_are_named(workspace):

@@ -50,8 +50,6 @@ class Host(own_host.OwnHostAction):
         return self.results.get("action", {"changed": True})
 
     def _execute_module(self, name, options, task_vars):
-        if "repoquery" in options.get("argv", ()):
-            return {"stdout": self.results.get(" ".join(options["argv"][3:]), "")}
         if "stdin" not in options:
             self.sent.append(" ".join(options.get("argv", ["apt update"])[-2:]))
             return self.results.get("refresh", {})
@@ -123,7 +121,7 @@ def test_upgrade_installs_the_servers_packages_first_and_restarts_only_what_need
         (STORE, {"refresh": {"failed": True, "msg": "404"}}, "404"),
         (STORE, {"action": {"failed": True, "msg": "Failed", "failures": ["excluded"]}}, "Failed. excluded"),
         (STORE, {"refresh": SKIPPED, "action": {}}, "Nothing was installed, and dnf"),
-        (STORE, {"refresh": SKIPPED, "action": {}, "--disablerepo=a,b repoquery store-1": "store-0:1.noarch"}, ""),
+        (STORE, {"action": {}}, ""),
         (STORE, {"refresh": SKIPPED}, ""),
     ],
 )
@@ -132,6 +130,23 @@ def test_upgrade_with_dnf_fails_with_the_cause(look, results, failure):
     result = action.upgrade()
     assert (result.get("failed", False), failure in result.get("msg", "")) == (bool(failure), True)
     assert action.sent[:1] == ["makecache --refresh"] * (look == STORE)
+
+
+@pytest.mark.parametrize(
+    ("wanted", "new", "is_stopped"),
+    [
+        (["store", "libssl3"], "libssl3", True),
+        (["store", "libssl3"], "store", False),
+        (["libssl3"], "libssl3", False),
+        (["libssl3"], "store", True),
+    ],
+)
+def test_skipped_repository_stops_an_upgrade_unless_its_first_packages_are_new(wanted, new, is_stopped):
+    action = Host("upgrade", STORE, manager="dnf", results={"refresh": SKIPPED}, rolling_packages=wanted)
+    action.run_action = lambda _name, arguments, _environment: {"changed": new in arguments["name"]}
+    assert action.upgrade().get("failed", False) == is_stopped
+    # Each installation is followed by a reload.
+    assert (action.sent.count("reload"), len(action.lines)) == ((0, 0) if is_stopped else (1, 1))
 
 
 @pytest.mark.parametrize(("last", "is_given_up"), [("state failed/failed", True), ("state active/running", False)])
