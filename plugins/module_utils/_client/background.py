@@ -9,11 +9,17 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import os
+import threading
+from glob import glob
 from typing import Callable
+
+from .clock import Clock
+from .polling import polling_loop
 
 
 def detach(work: Callable[[], None]) -> int:
     """Call ``work`` in a fork without a terminal, and return its process id. It has none of the caller's threads."""
+    _await_ended_threads()
     if pid := os.fork():
         return pid
     try:
@@ -25,3 +31,15 @@ def detach(work: Callable[[], None]) -> int:
         work()
     finally:
         os._exit(0)
+
+
+def _await_ended_threads() -> None:
+    """Wait until Linux no longer lists the threads that Python has joined.
+
+    Before Python 3.13, ``join`` returns while OpenSSL still cleans up after the thread, under a lock. A fork at that
+    moment inherits the lock, and its threads would wait for ever at their first TLS connection.
+    """
+    # The limit is for threads that a library has started outside Python, which never end.
+    for _waited_s in polling_loop(Clock(), 0.001, 1.0):
+        if len(glob("/proc/self/task/*")) <= threading.active_count():
+            return
