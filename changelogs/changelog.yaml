@@ -790,8 +790,9 @@ releases:
           Without them, the run restarts and upgrades only what runs the deployment's
           servers, and is refused if it finds no unit or package for one. Set them
           to cover more, or if your own tasks read them.
-        - rolling - ``upgrade`` stops if it finds nothing new while dnf cannot read
-          a repository, because the fix may be there. Repair or disable that repository.
+        - rolling - ``upgrade`` stops if it finds no update for the servers' packages
+          while dnf cannot read a repository, because the fix may be there. Repair
+          or disable that repository.
         - rolling - a node that restarts as a master is made a replica at once, while
           your maintenance tasks still run, so it refuses their writes. Write to the
           master instead. After a failed run, the watcher goes on until the node has
