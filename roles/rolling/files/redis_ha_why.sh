@@ -21,6 +21,9 @@ DIRECTIVES='aclfile|appenddirname|appendfilename|appendfsync|appendonly|bind|dae
 DIRECTIVES="$DIRECTIVES|logfile|loglevel|masterauth|masteruser|maxclients|maxmemory|pidfile|port|primaryauth|replicaof|requirepass|save"
 DIRECTIVES="$DIRECTIVES|sentinel|slaveof|supervised|timeout|unixsocket|user|protected-mode|rename-command|notify-keyspace-events"
 FAMILIES='active|aof|auto-aof|client|cluster|hash|io|latency|lazyfree|list|maxmemory|min|rdb|repl|replica|set|slave|slowlog|tcp|tls|zset'
+# systemd repeats a word of a unit that it cannot use, without quotes. So only these beginnings of its complaints are shown.
+COMPLAINTS='Failed to (resolve (unit )?specifiers|parse)|Unknown (key|section|lvalue)|Unbalanced quoting|Invalid (syntax|environment assignment)'
+COMPLAINTS="$COMPLAINTS|Ignoring unknown escape sequences|Missing '='|Assignment outside of section|Neither a valid executable name nor an absolute path"
 
 # The warnings and errors among a server's lines. Other lines count only outside a log file, where they are from its
 # start or from systemd. A crash report has the clients' commands, so only its headline is kept.
@@ -44,6 +47,8 @@ relevant() {
 # and quotes a bad ACL rule. A wrapper may echo its command.
 without_secrets() {
     sed -E -e "/^>>> /{s/^>>> '(($DIRECTIVES)[ ']|(($FAMILIES)-[a-z-]+) ).*/that line sets \\2\\3/; t" -e 'd;}' \
+        -e "s/^(\\/[^ :]*\\.(service|conf):[0-9]+):( ($COMPLAINTS))?.*/\\1:\\3 (hidden)/; t" \
+        -e 's/(evaluates to an empty string):.*/\1/' \
         -e "/[Uu]ser|ACL/!s/'(\\/[A-Za-z0-9_.\\/@-]*|yes|no)'/\\1/g" \
         -e "s/(^|[^A-Za-z])['\"].*['\"]/\\1(hidden)/; s/(^|[^A-Za-z])['\"].*/\\1(hidden)/" \
         -e 's/(requirepass|masterauth|primaryauth|-pass|--user| -a)[ =].*/\1 (hidden)/' \

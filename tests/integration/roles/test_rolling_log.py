@@ -87,3 +87,15 @@ def test_wrapper_that_echoes_its_command_shows_no_secret(tmp_path):
         "REDIS_PASSWORD (hidden)",
         "no redis://(hidden)@host",
     ]
+
+
+def test_complaint_about_a_line_of_a_unit_keeps_only_its_place_and_a_known_phrase(tmp_path):
+    (tmp_path / "redis.conf").touch()
+    place = "/etc/systemd/system/store.service.d/own.conf:3:"
+    journal = f"{place} Failed to resolve unit specifiers in Ab1%zCd2: Invalid slot\n{place} New words on Ab1%zCd2\n"
+    journal += "store.service: Referenced but unset environment variable evaluates to an empty string: zCd2\n"
+    assert said(tmp_path, journal) == [
+        f"{place} Failed to resolve unit specifiers (hidden)",
+        f"{place} (hidden)",
+        "Referenced but unset environment variable evaluates to an empty string",
+    ]
