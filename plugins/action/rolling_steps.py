@@ -22,7 +22,8 @@ from ..plugin_utils._common.results import Result
 from ..plugin_utils._records.parser import parse, require_keys
 from ..plugin_utils._roles.rolling.batch import Batch
 from ..plugin_utils._roles.rolling.restart import Restart
-from ..plugin_utils._roles.rolling.steps import Progress, Steps, StopError
+from ..plugin_utils._roles.rolling.steps import Steps
+from ..plugin_utils._roles.rolling.turn import Progress, StopError
 from ..plugin_utils._roles.rolling.why import Why
 
 TASK_FAILURES = "__rolling_task_failures"

@@ -39,7 +39,7 @@ from ..plugin_utils._roles.failover import flow as failover
 from ..plugin_utils._roles.failover.results import TaskResults
 from ..plugin_utils._roles.history import table
 from ..plugin_utils._roles.history_file import read_text
-from ..plugin_utils._roles.rolling import moves, plan, state_file, steps
+from ..plugin_utils._roles.rolling import moves, plan, state_file, stop
 from ..plugin_utils._terminal.checks import check_lines
 from ..plugin_utils._terminal.moves import drain_lines, failover_lines
 from ..plugin_utils._terminal.status import topology_lines
@@ -67,7 +67,7 @@ DECISIONS: dict[str, Callable[..., dict[str, Any]]] = {
     "rolling_connection": partial(plan.connection, look_up=look_up),
     "rolling_end": state_file.end,
     "rolling_give_back": moves.give_back,
-    "rolling_hook": steps.hook_failure,
+    "rolling_hook": stop.hook_failure,
     "rolling_plan": partial(plan.plan, look_up=look_up),
     "status": status.artifact,
 }

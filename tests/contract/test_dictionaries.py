@@ -12,15 +12,16 @@ import pytest
 import yaml
 from ansible_collections.redis_ha.sentinel.plugins.filter.main import INPUT_KEYS, decide
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import own_specs
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles import pending_edits
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling import (
     containers,
-    edits,
     look,
     restart,
     why,
 )
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.batch import Batch
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.steps import ALWAYS, STAGES, Steps
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.steps import ALWAYS, STEPS
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.stop import STAGES
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import OPTIONAL_KEYS
 
 from lab.checkout import CHECKOUT
@@ -159,7 +160,7 @@ def test_run_with_a_misspelt_key_fails_and_names_it():
 
 def test_rolling_role_names_every_step_and_no_other():
     named = set(", ".join(re.findall(r"steps: \[(.*)\]", ROLLING_TASKS)).split(", "))
-    steps = {name.removeprefix("step_") for name in dir(Steps) if name.startswith("step_")}
+    steps = set(STEPS)
     assert (named - {"look", "upgrade", "restart", "await_start", "explain", "stop"}, set(ALWAYS) - steps) == (
         steps,
         set(),
@@ -173,11 +174,11 @@ def test_rolling_role_names_every_step_and_no_other():
         ("look", look.Facts, set()),
         ("restart", restart.Standing, set()),
         ("why", why.Seen, {"server"}),
-        ("pending_edits", edits.Files, {"written"}),
+        ("pending_edits", pending_edits.Files, {"written"}),
     ],
 )
 def test_each_word_that_a_script_prints_has_a_field(script, kind, others):
-    text = (ROLES / f"rolling/files/redis_ha_{script}.sh").read_text()
+    text = next(ROLES.glob(f"*/files/redis_ha_{script}.sh")).read_text()
     assert set(re.findall(r"""(?:echo "|print "|printf ')([a-z_]+)[ "]""", text)) == {
         *kind.__annotations__,
         *others,

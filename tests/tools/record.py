@@ -121,7 +121,7 @@ def record_lent_role(tree: Path, folder: Path) -> None:
     with Deployment(replicas=0, sentinels=0) as deployment, read_only_files(deployment, LAYOUTS[0]):
         (node,) = deployment.nodes()
         own = node.config_path.read_text()
-        script = tree / "roles/rolling/files/redis_ha_pending_edits.sh"
+        (script,) = tree.glob("roles/*/files/redis_ha_pending_edits.sh")
         subprocess.run(["sh", script, "set_role", node.config_path, str(node.pid), "192.0.2.22 6379"], check=True)
         if not (lent := node.config_path.read_text().removeprefix(own)):
             raise LabError("no role was lent: run this as root")

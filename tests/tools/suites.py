@@ -55,7 +55,7 @@ SCRIPTS = (
     "molecule/site/files/service.sh",
     "roles/rolling/files/redis_ha_containers.sh",
     "roles/rolling/files/redis_ha_look.sh",
-    "roles/rolling/files/redis_ha_pending_edits.sh",
+    "roles/window/files/redis_ha_pending_edits.sh",
     "roles/rolling/files/redis_ha_restart.sh",
     "roles/rolling/files/redis_ha_why.sh",
     "tests/lab/hosts/additions.sh",

@@ -2,35 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# For an unreachable host, Ansible quotes the task's first line and the two above, so the template is on the next.
-#
-# This task never fails, and the role evaluates its results. A host whose files are inaccessible is still maintained.
-- name: >-
-    {{ __rolling_edit_names[__rolling_action] }}
-  ansible.builtin.script:
-    cmd: redis_ha_pending_edits.sh {{ item.arguments }}
-    executable: /bin/sh # Ansible's temporary folder may be mounted noexec.
-  loop: "{{ __rolling_calls }}"
-  loop_control:
-    label: "{{ item.files }}"
-  delegate_to: "{{ item.host | default('localhost') }}"
+- name: Make the calls that the last step has asked for
+  ansible.builtin.import_tasks: ../../window/tasks/redis_ha_edits.yml
   vars:
-    # A delegated task keeps its own inventory_hostname. An address that is made from it would lead to another host.
-    # These variables override ansible_host. If we set that one, Ansible would print its template in every result line.
-    ansible_ssh_host: "{{ hostvars[__rolling_file_host].ansible_ssh_host | default(__rolling_address) }}"
-    ansible_docker_host: "{{ hostvars[__rolling_file_host].ansible_docker_host | default(__rolling_address) }}"
-    ansible_podman_host: "{{ hostvars[__rolling_file_host].ansible_podman_host | default(__rolling_address) }}"
-    ansible_lxd_host: "{{ hostvars[__rolling_file_host].ansible_lxd_host | default(__rolling_address) }}"
-    ansible_incus_host: "{{ hostvars[__rolling_file_host].ansible_incus_host | default(__rolling_address) }}"
-    __rolling_address: "{{ __rolling_host.address | default(hostvars[__rolling_file_host].ansible_host | default(__rolling_file_host)) }}"
-    __rolling_file_host: "{{ __rolling_start.name | default(inventory_hostname) }}"
-    # Unlike a module with pipelining, a script asks for a terminal, which a restricted SSH key does not get.
-    ansible_ssh_use_tty: "{{ __rolling_host.has_tty | default(true) }}"
-  become: true
-  run_once: true
-  check_mode: false # In check mode it only looks.
-  register: __rolling_edits
-  changed_when: __rolling_edits.stdout | default('') is search('(?m)^written ')
-  failed_when: false
-  ignore_errors: true
-  ignore_unreachable: true
+    __window_calls: "{{ __rolling_calls }}"
+    __window_edit_name: "{{ __rolling_edit_names[__rolling_action] }}"

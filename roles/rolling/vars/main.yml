@@ -62,7 +62,7 @@ __rolling_old_versions: "{{ __rolling_plan.state.packages[inventory_hostname] | 
 # The calls of redis_ha_pending_edits.sh that the last step has asked for.
 __rolling_calls: "{{ __rolling_visit.calls | default([]) }}"
 # Up to ansible-core 2.18, a become failure on one host ends the whole loop. Its error then counts for all hosts.
-__rolling_answers: "{{ __rolling_edits.results | default([{'msg': __rolling_edits.msg | default('')}] if __rolling_edits.failed | default(false) else []) }}"
+__rolling_answers: "{{ __window_edits.results | default([{'msg': __window_edits.msg | default('')}] if __window_edits.failed | default(false) else []) }}"
 
 # What is known about a batch of hosts before its first step.
 __rolling_batch:

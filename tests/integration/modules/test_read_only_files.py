@@ -124,7 +124,7 @@ def test_rolling_maintenance_keeps_a_role_in_a_file_that_the_node_cannot_change_
         before = node.config_path.read_text()
 
         def call(action, master=""):
-            script = CHECKOUT / "roles/rolling/files/redis_ha_pending_edits.sh"
+            script = CHECKOUT / "roles/window/files/redis_ha_pending_edits.sh"
             return subprocess.check_output(
                 ["/bin/sh", script, action, node.config_path, str(node.pid), master], text=True
             )

@@ -13,7 +13,7 @@ from lab import Deployment
 from lab.checkout import CHECKOUT
 from lab.releases.records import read_recorded_file, releases_with_file
 
-SCRIPT = CHECKOUT / "roles/rolling/files/redis_ha_pending_edits.sh"
+SCRIPT = CHECKOUT / "roles/window/files/redis_ha_pending_edits.sh"
 
 
 @pytest.mark.parametrize("release", releases_with_file("redis.conf.lent"))

@@ -18,7 +18,7 @@ from lab import Deployment, Process
 from lab.checkout import CHECKOUT
 from lab.servers.replica_priority import priority
 
-SCRIPT = CHECKOUT / "roles/rolling/files/redis_ha_pending_edits.sh"
+SCRIPT = CHECKOUT / "roles/window/files/redis_ha_pending_edits.sh"
 MEGABYTE = 2**20
 
 

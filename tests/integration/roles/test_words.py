@@ -291,8 +291,10 @@ def test_role_tasks_use_every_option_and_do_not_bypass_validation(role):
     if any("tasks_from: approve" in path.read_text() for path in files):
         read.add("confirm")
     if role == "rolling":
-        steps = (CHECKOUT / "plugins/plugin_utils/_roles/rolling/steps.py").read_text()
-        read |= set(re.findall(r"\w+", " ".join(re.findall(r'self\.\w*options[(\[]\s*(".*?")\s*[)\]]', steps))))
+        steps = "".join(path.read_text() for path in CHECKOUT.glob("plugins/plugin_utils/_roles/rolling/*.py"))
+        read |= set(
+            re.findall(r"\w+", " ".join(re.findall(r'(?:self|turn)\.\w*options[(\[]\s*(".*?")\s*[)\]]', steps)))
+        )
         # The filter task_files finds the hooks, as for the role failover.
         by_plugins |= {"before_tasks", "after_tasks"}
     assert read - by_plugins == options - READ_LATE - by_plugins

@@ -1,25 +1,19 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Builds the calls of roles/rolling/files/redis_ha_pending_edits.sh, and parses their output.
-
-A pending edit is a change to redis.conf that the server has not loaded yet. A switchover runs CONFIG REWRITE, which
-would erase it, so the script copies the file first and restores it afterwards.
+"""On which hosts a rolling maintenance can keep pending edits of redis.conf, and what its plan says about the files.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
-import functools
-import shlex
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Callable
 
 from ....module_utils._model.abridged import abridged
-from ..._common.results import NOT_KNOWN_WHY
-from ..._records.parser import Message, parse_lines
+from ..pending_edits import Answer, NodeFile, script_calls
 from .groups import MasterGroup, Node
 from .look import Look
 
@@ -47,72 +41,6 @@ class Edits:
     mounts: Mapping[str, Mount]
 
 
-@dataclass(frozen=True)
-class Call:
-    """The host and arguments for one run of the script that protects redis.conf edits from CONFIG REWRITE."""
-
-    host: str
-    action: str
-    arguments: str
-
-
-@dataclass(frozen=True)
-class Files:
-    """The paths that the script has printed. In ``kept`` each follows its checksum, and in ``overridden`` a setting.
-
-    ``can_save`` and ``cannot_save`` have the files of the nodes that may, or may not, write to their ``dir``.
-    """
-
-    kept: tuple[str, ...]
-    overridden: tuple[str, ...]
-    copied: tuple[str, ...]
-    read_only: tuple[str, ...]
-    lendable: tuple[str, ...]
-    lent: tuple[str, ...]
-    roleless: tuple[str, ...]
-    unreachable: tuple[str, ...]
-    can_save: tuple[str, ...]
-    cannot_save: tuple[str, ...]
-
-
-@dataclass(frozen=True)
-class Answer:
-    """The result on one host of the script that protects redis.conf edits from CONFIG REWRITE.
-
-    ``rc`` is ``None`` if the host was unreachable or become failed. ``has_own_tasks`` says that the user's tasks
-    maintain the host. They may compare the file with their own, and restart the node for our lines, so none is lent.
-    """
-
-    item: Call
-    rc: int | None
-    stdout: str
-    stderr: str
-    msg: Message
-    has_own_tasks: bool = False
-
-    @property
-    def where(self) -> str:
-        """Return the host's name for a message, or ``all hosts`` if the whole loop failed."""
-        return self.item.host or "all hosts"
-
-    @functools.cached_property
-    def files(self) -> Files:
-        files = parse_lines(Files, self.stdout)
-        return replace(files, lendable=()) if self.has_own_tasks else files
-
-    @property
-    def checksums(self) -> dict[str, str]:
-        """The files whose edits can be kept, each with the checksum of its settings."""
-        return {file: checksum for checksum, _space, file in (it.partition(" ") for it in self.files.kept)}
-
-    @property
-    def failure(self) -> str:
-        said = [
-            line for line in f"{self.stdout}\n{self.stderr}".splitlines() if not line.startswith(("written ", "lent "))
-        ]
-        return "" if self.rc == 0 else " ".join(" ".join(said).split()) or self.msg.strip() or NOT_KNOWN_WHY
-
-
 def find_mounts(looks: Iterable[Look]) -> dict[str, Mount]:
     """Return the files of the servers in containers that the hosts have too, by address."""
     return {
@@ -136,30 +64,18 @@ def with_mounts(groups: Iterable[MasterGroup], mounts: Mapping[str, Mount]) -> l
 def calls(
     action: str, nodes: Iterable[Node], hosts: Collection[str], with_role: Callable[[Node], bool] | None = None
 ) -> list[dict[str, str]]:
-    """Build one call of redis_ha_pending_edits.sh for each of ``hosts``, covering the config files of its ``nodes``.
+    """Return the calls of the script for the files of those ``nodes`` that are on ``hosts``.
 
     For the nodes that ``with_role`` selects, the script also writes the current replication role into the file.
-
-    The script protects redis.conf edits that await a restart from CONFIG REWRITE. ``action`` is ``look`` (inspect the
-    files), ``copy`` (back them up), ``put_back`` (restore them), or ``set_role`` (both, if nothing happens between).
     """
-    words: dict[str, list[str]] = {}
-    for node in nodes:
-        if node.host in hosts and node.config_file:
-            host, _colon, port = node.follows.rpartition(":")
-            master = f"{host.strip('[]')} {port}" if host and with_role and with_role(node) else ""
-            words.setdefault(node.host, [action]).extend(
-                [node.config_file, node.in_container or str(node.process.pid), master]
-            )
-    return [
-        {"host": host, "action": action, "arguments": shlex.join(them), "files": abridged(them[1::3])}
-        for host, them in words.items()
-    ]
-
-
-def failures(answers: Iterable[Answer]) -> str:
-    """Say which files could not be copied or restored. A look that has failed leaves nothing to mend."""
-    return "; ".join(f"{it.where}: {it.failure}" for it in answers if it.failure and it.item.action != "look")
+    files = (
+        NodeFile(
+            it.host, it.config_file, it.process.pid, it.in_container, it.follows if with_role and with_role(it) else ""
+        )
+        for it in nodes
+        if it.host in hosts and it.config_file
+    )
+    return script_calls(action, files)
 
 
 def checksums(answers: Iterable[Answer]) -> dict[str, str]:

@@ -20,8 +20,9 @@ from ..._common.results import Result
 from ..._records.health import MasterView
 from ..._records.move import Move, completed, intent, read_moves
 from ..._records.parser import parse
+from ..pending_edits import Answer, failures
 from ..window import concerned
-from .edits import Answer, Edits, calls, failures, with_mounts
+from .edits import Edits, calls, with_mounts
 from .groups import read_groups
 from .state_file import Record, read_record
 

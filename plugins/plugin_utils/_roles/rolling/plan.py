@@ -21,9 +21,10 @@ from ..._common.results import TAKEOVER, Result
 from ..._records.health import Health, MasterView, root_causes
 from ..._records.parser import Names, parse
 from ..checks import CURED_BY_A_MOVE
+from ..pending_edits import Answer
 from ..task_files import READY_MADE
 from .blocked_replicas import Repair, hidden_losses, plan_repairs, read_blockers, reopen_hosts
-from .edits import Answer, calls, checksums, find_mounts, left_out, survey, unsaved_role_warnings, with_mounts
+from .edits import calls, checksums, find_mounts, left_out, survey, unsaved_role_warnings, with_mounts
 from .groups import MasterGroup, RefusalError, Sentinel, cordoned_hosts, read_groups, with_stopped_sentinels
 from .inventory import (
     hosts_found_by_dns,

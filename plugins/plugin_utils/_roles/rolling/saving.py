@@ -14,7 +14,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from ....module_utils._model.abridged import abridged
 from ..._records.health import Health
-from .edits import Answer
+from ..pending_edits import Answer
 from .groups import Node
 
 SETTINGS, DIR_WRITABLE = "takeover_settings", "dir_writable"

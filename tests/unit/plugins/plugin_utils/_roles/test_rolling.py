@@ -35,12 +35,9 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.s
     end,
     read_record,
 )
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.steps import (
-    Progress,
-    Steps,
-    StopError,
-    hook_failure,
-)
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.steps import Steps
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.stop import hook_failure
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.turn import Progress, StopError
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window
 from unit.builders import OM, R, S, snapshot
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.plan import plan
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.steps import StopError
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.turn import StopError
 from unit.plugins.plugin_utils._roles.test_rolling import Visit, answer, asked, at, with_files
 
 NODE, FILE = "192.0.2.2:6379", "/etc/my redis.conf"

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.look import Look
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.steps import StopError
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.turn import StopError
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.why import arguments, read_why
 from unit.plugins.plugin_utils._roles.test_rolling import Visit, at
 from unit.plugins.plugin_utils._roles.test_rolling_readiness import BOTH, NODE, REBOOT, has, look_at, planned, units

@@ -1,0 +1,86 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a rolling maintenance records and says when it stops at a batch.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ..._common.results import Result
+from ..window import failure_of, hook_cause
+from .groups import RefusalError
+from .state_file import explain
+from .turn import Turn
+from .waits import boot_advice
+
+STAGES = {
+    "late": "at the end of the maintenance window",
+    "look": "in the checks before its maintenance",
+    "lost": "because a host became unreachable or left the play",
+    "before": "in rolling_before_tasks",
+    "edits": "while preserving pending edits of configuration files",
+    "cordon": "while trying to cordon it",
+    "drain": "while trying to drain it",
+    "watch": "just before its maintenance",
+    "maintenance": "during the maintenance itself",
+    "wait": "while waiting for its servers",
+    "postcheck": "in the post-check",
+    "after": "in rolling_after_tasks",
+    "takeover": "after its maintenance",
+    "uncordon": "while trying to lift its cordon",
+    "done": "once it was done",
+    "state": "while recording its progress",
+}
+"""Stage at which the maintenance of a host can stop -> how the message names it."""
+
+
+def record_stop(turn: Turn) -> dict[str, Any]:
+    """Write to the state file where the run has stopped, and return the role's result.
+
+    It has no stage and no message if the failure was not that of a step.
+    """
+    stage, message = turn.progress.stage, ""
+    try:
+        record = turn.record
+    except RefusalError as refusal:
+        message = explain(refusal, turn.batch.state_path)
+        return {"state": {}, "done": [], "left": [], "stage": "look", "msg": message}
+    left = [host for host in record.hosts if host not in record.done]
+    if stage:
+        is_untouched = stage in ("late", "look", "done") or (stage == "state" and not record.in_hand)
+        record = record if is_untouched else turn.with_visit(record, f"stopped {STAGES[stage]}")
+        # If this fails too, the error to report is still the one that came before.
+        turn.store(record.as_result())
+        message = (
+            f"Stopped at {', '.join(turn.batch.hosts)}, {STAGES[stage]}: {_cause(turn)}"
+            f"Done: {', '.join(record.done) or 'none'}. Left: {', '.join(left) or 'none'}. "
+            f"{'Rerun in the next window' if stage == 'late' else 'Fix the error and rerun'} to resume{'' if stage == 'done' else ' at this host'}."
+            f"{_left_behind(turn)}"
+        )
+    return {"state": record.as_result(), "done": list(record.done), "left": left, "stage": stage, "msg": message}
+
+
+def _cause(turn: Turn) -> str:
+    """Say why the run has stopped. What the hosts have shown comes before what the wait could only guess."""
+    causes = "".join(f"{cause}\n" for why in turn.whys for cause in why.causes)
+    is_explained = turn.progress.stage == "wait" and any(why.down for why in turn.whys)
+    # If a node has taken writes as a second master, the wait's message is no guess, and says how to keep them.
+    if is_explained and "second_masters" not in turn.progress.doubts:
+        return causes + "".join(f"{advice} " for advice in boot_advice(turn))
+    return f"{causes}{turn.progress.failure.strip().rstrip('.')}. "
+
+
+def _left_behind(turn: Turn) -> str:
+    # A stop for a harmed replica has told of its cordon already.
+    left = ["its cordon"] * (turn.progress.is_cordoned and turn.progress.stage != "takeover")
+    left += [f"two lines with the node's role at the end of {file}" for file in turn.progress.lent]
+    return f" The run has left {' and '.join(left)}, which resuming removes." if left else ""
+
+
+def hook_failure(failed: Result, stage: str, has_no_log: object) -> dict[str, Any]:
+    """Return ``{stage: message}`` for a failed task of the user. The message is hidden if the task has ``no_log``."""
+    return {stage: failure_of(hook_cause(failed, has_no_log) or {"failed": True})}
