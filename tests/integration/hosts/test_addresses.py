@@ -215,6 +215,7 @@ def test_rolling_maintenance_prints_a_failback_to_the_real_address_although_it_s
     monitor_loopback(site)
     given = {
         "rolling_maintenance_tasks": "restart",
+        "rolling_hosts": "redis-a",
         "redis_ha_sentinels": site.sentinel_addresses[::-1],
         "redis_ha_address_map": {f"{LOOPBACK}:{NODE}": node_of(site.a)},
     }

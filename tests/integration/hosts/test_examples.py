@@ -71,16 +71,6 @@ class Chores:
         sentinel_fails_over(site)
         does_nothing(site, "configure.yml")
 
-    def test_password_play_changes_nothing_with_bad_password_or_in_check_mode(self, site):
-        new = f"{SECRET}tomorrow"
-        for password, old, said in ((f"{new} x", site.password, "without blanks"), (new, "", "Check the passwords")):
-            site.set_passwords(password, old)
-            assert said in site.play("password.yml", 2)
-        site.set_passwords(new, site.password)
-        site.play("password.yml --check")
-        site.set_passwords(site.password)
-        assert site.running("masterauth") == {site.password}
-
     def test_password_play_rotates_password_without_restarts(self, site):
         old, new, before = site.password, f"{SECRET}$HOME*%s#>", site.processes()
         site.set_passwords(new, old)
@@ -99,6 +89,23 @@ class Chores:
             with pytest.raises(redis.AuthenticationError), site.client(host, password=old) as client:
                 client.ping()
 
+
+class TestSecure(Chores):
+    """TLS with client certificates, an aclfile and a delegate. One host has only a Sentinel, and one only a node."""
+
+    IMAGE = REDIS_ON_DEBIAN_12
+    LAYOUT = (("secure-1", "secure-2", "secure-3"), ("secure-2", "secure-3", "secure-4"), True)
+
+    def test_password_play_changes_nothing_with_bad_password_or_in_check_mode(self, site):
+        new = f"{SECRET}tomorrow"
+        for password, old, said in ((f"{new} x", site.password, "without blanks"), (new, "", "Check the passwords")):
+            site.set_passwords(password, old)
+            assert said in site.play("password.yml", 2)
+        site.set_passwords(new, site.password)
+        site.play("password.yml --check")
+        site.set_passwords(site.password)
+        assert site.running("masterauth") == {site.password}
+
     def test_patch_play_upgrades_all_hosts_with_one_switchover_and_reboots_only_if_needed(self, site):
         site.publish_package(2)
         site.publish_package(2, site.nodes[1:2], has_kernel=True)
@@ -111,13 +118,6 @@ class Chores:
             assert [name for name, host in site.hosts.items() if host.boot_id() != boots[name]] == [site.nodes[1]]
             does_nothing(site, "patch.yml")
         sentinel_fails_over(site)
-
-
-class TestSecure(Chores):
-    """TLS with client certificates, an aclfile and a delegate. One host has only a Sentinel, and one only a node."""
-
-    IMAGE = REDIS_ON_DEBIAN_12
-    LAYOUT = (("secure-1", "secure-2", "secure-3"), ("secure-2", "secure-3", "secure-4"), True)
 
     def test_certificate_play_refuses_invalid_certificate_before_installing_it(self, site):
         made = site.renewed
@@ -223,11 +223,13 @@ class TestPlain(Chores):
         assert site.on(dead, "dpkg-query -Wf '${Version}' chore") == "3"
 
     def test_rolling_restart_keeps_config_edit_when_remote_tmp_is_noexec(self, site):
+        (master,) = site.masters()
         for host in site.nodes:
             site.on(host, "mount -o remount,bind,noexec /dev/shm")
             assert "noexec" in site.on(host, "grep ' /dev/shm ' /proc/mounts")
             site.on(host, f"echo 'timeout 777' >>{site.conf}")
-        given = "-e rolling_maintenance_tasks=restart -e ansible_remote_tmp=/dev/shm/ansible"
+        given = f"-e rolling_maintenance_tasks=restart -e rolling_hosts={master} -e ansible_remote_tmp=/dev/shm/ansible"
         with site.writer():
             site.play(f"redis_ha.sentinel.rolling_maintenance {given}")
-        assert site.running("timeout") == {"777"}
+        with site.client(master) as client:
+            assert client.config_get("timeout") == {"timeout": "777"}

@@ -55,7 +55,7 @@ def plan_of(run):
     return "\n".join(run.result("Show the order of the hosts")["msg"])
 
 
-def test_address_from_the_variables_of_import_playbook_serves_the_plan_and_the_pending_edits(site):
+def test_address_from_the_variables_of_import_playbook_serves_the_plan_and_the_pending_edits_of_every_host(site):
     places = {host.name: host.address for host in site.hosts}
     given = {"ansible_host": "{{ places[inventory_hostname] | default('localhost') }}", "places": places}
     task_file(site, "site.yml", {"import_playbook": ROLLING, "vars": given})
@@ -63,11 +63,15 @@ def test_address_from_the_variables_of_import_playbook_serves_the_plan_and_the_p
     for host in site.hosts:
         host.run("echo 'timeout 4711' >>/etc/redis/redis.conf")
     before = site.processes()
-    run = site.run("site.yml", {"rolling_maintenance_tasks": "restart"}, inventory=inventory)
+    only_a = {"rolling_maintenance_tasks": "restart", "rolling_hosts": "redis-a", "rolling_give_back": True}
+    run = site.run("site.yml", only_a, inventory=inventory)
     assert run.succeeded, run.stdout
-    assert (restarted_hosts(site, before), "__rolling" in run.stdout) == (list(places), False)
-    assert {site.command(host, 6379, "CONFIG", "GET", "timeout")[1] for host in site.hosts} == {"4711"}
-    assert site.run("redis_ha.sentinel.failover", {"master_name": "mymaster", "target": "redis-a"}).succeeded
+    assert (restarted_hosts(site, before), "__rolling" in run.stdout) == (["redis-a"], False)
+    assert (site.master(), site.command(site.a, 6379, "CONFIG", "GET", "timeout")[1]) == (site.a, "4711")
+    assert ["timeout 4711" in host.read("/etc/redis/redis.conf") for host in site.hosts] == [True] * 3
+    # The other tests share these hosts, and expect equal settings.
+    for host in site.hosts:
+        site.command(host, 6379, "CONFIG", "SET", "timeout", "4711")
 
 
 def test_restricted_key_in_the_variables_of_ungrouped_hosts_runs(site):
@@ -102,17 +106,6 @@ def test_restart_of_no_services_needs_no_login(site):
     assert (run.succeeded, restarted_hosts(site, before)) == (True, []), run.stdout
 
 
-def test_restart_runs_if_the_users_first_task_replaces_the_python_that_the_plan_has_found(site):
-    inventory = site.inventory.read_text().replace("ansible_python_interpreter=/usr/bin/python3", "")
-    replace = task_file(site, "python.yml", {"raw": "mv /usr/bin/python3.11 /usr/bin/python3", "become": True})
-    before = site.processes()
-    try:
-        run = site.run(ROLLING, {**RESTART_OF_B, "rolling_before_tasks": replace}, inventory=inventory)
-    finally:
-        site.b.run("cp -n /usr/bin/python3 /usr/bin/python3.11", check=False)
-    assert (run.succeeded, restarted_hosts(site, before)) == (True, ["redis-b"]), run.stdout
-
-
 def test_restart_lists_all_that_is_sure_to_fail_and_runs_once_that_is_corrected(site):
     playbook = task_file(site, "play.yml", {"hosts": "all", "tasks": []})
     faults = {"a": "ansible_port=1", "b": "rolling_services=valkey-server", "c": f"rolling_after_tasks={playbook}"}
@@ -136,10 +129,9 @@ def test_restart_runs_if_the_users_first_tasks_install_sudo(site):
     site.b.run(f"mv /usr/bin/sudo /usr/bin/sudo.absent; install -m 4755 /usr/bin/sudo.absent /home/{USER}/sudo")
     install = task_file(site, "sudo.yml", {"command": "./sudo mv /usr/bin/sudo.absent /usr/bin/sudo"})
     before = site.processes()
-    refused = site.run(ROLLING, RESTART_OF_B, check=True)
     run = site.run(ROLLING, {**RESTART_OF_B, "rolling_before_tasks": install})
-    assert "a command with become has failed" in refused.message
     assert (run.succeeded, restarted_hosts(site, before)) == (True, ["redis-b"]), run.stdout
+    assert "a command with become has failed" in plan_of(run)
 
 
 def test_restart_runs_if_the_users_first_tasks_open_the_host(site):
@@ -167,11 +159,18 @@ def test_login_that_ends_on_the_masters_machine_is_refused_unless_the_users_task
     assert (run.succeeded, "login ends on the machine of the master" in plan_of(run)) == (True, True), run.stdout
 
 
-def test_restart_runs_if_the_users_first_tasks_install_the_missing_service(site):
+def test_restart_runs_if_the_users_first_tasks_install_a_service_and_replace_the_python_that_the_plan_has_found(site):
+    inventory = site.inventory.read_text().replace("ansible_python_interpreter=/usr/bin/python3", "")
     unit = {"dest": "/etc/systemd/system/exporter.service", "content": "[Service]\nExecStart=/bin/sleep 900\n"}
-    install = task_file(site, "install.yml", {"copy": unit, "become": True})
+    install = {"copy": unit, "become": True, "vars": {"ansible_python_interpreter": "/usr/bin/python3"}}
+    replace = {"raw": "mv /usr/bin/python3.11 /usr/bin/python3", "become": True}
     given = {**RESTART_OF_B, "rolling_services": "redis-server,redis-sentinel,exporter"}
-    refused = site.run(ROLLING, given, check=True)
-    run = site.run(ROLLING, {**given, "rolling_before_tasks": install})
-    assert "there is no service exporter to restart" in refused.message
-    assert (run.succeeded, site.b.run("systemctl is-active exporter").strip()) == (True, "active"), run.stdout
+    given["rolling_before_tasks"] = task_file(site, "first.yml", install, replace)
+    before = site.processes()
+    try:
+        run = site.run(ROLLING, given, inventory=inventory)
+    finally:
+        site.b.run("cp -n /usr/bin/python3 /usr/bin/python3.11", check=False)
+    assert (run.succeeded, restarted_hosts(site, before)) == (True, ["redis-b"]), run.stdout
+    assert "there is no service exporter to restart" in plan_of(run)
+    assert site.b.run("systemctl is-active exporter").strip() == "active"

@@ -77,16 +77,6 @@ def test_restart_that_drops_appendonly_stops_at_the_first_host_and_other_setting
         assert {site.command(host, 6379, "CONFIG", "GET", "appendonly")[1] for host in site.hosts} == {"yes"}
 
 
-def test_edits_are_kept_on_hosts_that_are_not_maintained(workspace):
-    with Site(workspace) as site:
-        for host in site.hosts:
-            host.run("echo 'maxmemory 123mb' >>/etc/redis/redis.conf")
-        before = site.processes()
-        run = roll(site, "restart", rolling_hosts="redis-a", rolling_give_back=True)
-        assert (run.succeeded, {host for host, _port in starts_since(site, before)}) == (True, {"redis-a"}), run.stdout
-        assert ["maxmemory 123mb" in host.read("/etc/redis/redis.conf") for host in site.hosts] == [True] * 3
-
-
 def test_min_replicas_that_no_master_could_meet_stops_at_the_first_host(workspace):
     with Site(workspace) as site:
         for host in site.hosts:

@@ -126,7 +126,7 @@ def test_server_that_needrestart_has_restarted_is_not_restarted_again(workspace,
         site.b.run("systemd-run --unit other python3 -c 'import ssl, time; time.sleep(900)'")
         before, other_before = site.processes(), site.b.run(other)
         run = roll(site, tasks, rolling_packages=["*"], **given, **ONLY_B)
-        assert run.succeeded, run.stdout
+        assert (run.succeeded, "Restarted, on another build" in run.stdout) == (True, True), run.stdout
         assert starts_since(site, before) == ONCE_ON_B
         assert not site.b.run("for pid in $(pgrep redis-); do grep 'r-xp.*(deleted)' /proc/$pid/maps || true; done")
         assert site.b.run(other) != other_before, "needrestart still restarts the other services"

@@ -215,7 +215,7 @@ def test_rolling_maintenance_resumes_when_only_replica_was_left_cordoned(workspa
         assert (priority(first_master), priority(replica)) == (100, 100)
 
 
-def test_host_stays_cordoned_until_its_maintenance_succeeds(
+def test_host_stays_cordoned_until_its_maintenance_and_its_handlers_succeed(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     work = tmp_path / "work.yml"
@@ -223,8 +223,16 @@ def test_host_stays_cordoned_until_its_maintenance_succeeds(
     only = {"rolling_hosts": "redis-1", "rolling_cordon": True, "rolling_maintenance_tasks": str(work)}
     only["rolling_give_back"] = True
     before = masters(fleet)
-    work.write_text("- ansible.builtin.fail:\n")
-    assert roll(workspace, fleet, "", tmp_path / "state.json", **only).message.startswith("Stopped at redis-1, during")
+    role = tmp_path / "configure"
+    (role / "tasks").mkdir(parents=True)
+    (role / "handlers").mkdir()
+    (role / "tasks/main.yml").write_text("- command: 'true'\n  notify: restart\n")
+    (role / "handlers/main.yml").write_text("- name: restart\n  fail:\n    msg: the new configuration is not valid\n")
+    work.write_text(f"- include_role:\n    name: {role}\n")
+    assert roll(workspace, fleet, "", tmp_path / "state.json", **only).message.startswith(
+        "Stopped at redis-1, during the maintenance itself: redis-1: the new configuration is not valid."
+    )
+    assert json.loads((tmp_path / "state.json").read_text())["done"] == []
     assert {priority(node) for node in there} == {2_000_000_100}
     work.write_text("- ansible.builtin.debug:\n")
     again = roll(workspace, fleet, "", tmp_path / "state.json", **only)
@@ -299,24 +307,6 @@ def test_rolling_maintenance_refuses_unreadable_state_file(
     ]
 
 
-def test_a_host_is_not_done_before_the_handlers_of_its_maintenance(
-    fleet: Deployment, workspace: Workspace, tmp_path: Path
-) -> None:
-    role = tmp_path / "configure"
-    (role / "tasks").mkdir(parents=True)
-    (role / "handlers").mkdir()
-    (role / "tasks/main.yml").write_text("- command: 'true'\n  notify: restart\n")
-    (role / "handlers/main.yml").write_text("- name: restart\n  fail:\n    msg: the new configuration is not valid\n")
-    (tmp_path / "maintain.yml").write_text(f"- include_role:\n    name: {role}\n")
-    state = tmp_path / "state.json"
-    given = {"rolling_hosts": "redis-5", "rolling_maintenance_tasks": str(tmp_path / "maintain.yml")}
-    run = roll(workspace, fleet, "http://127.0.0.1:1", state, **given)
-    assert run.message.startswith(
-        "Stopped at redis-5, during the maintenance itself: redis-5: the new configuration is not valid."
-    )
-    assert json.loads(state.read_text())["done"] == []
-
-
 def test_rolling_check_mode_prints_host_order_and_changes_nothing(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -328,13 +318,9 @@ def test_rolling_check_mode_prints_host_order_and_changes_nothing(
     assert not state.exists()
 
 
-@pytest.mark.parametrize(
-    ("name", "environment"),
-    [("shop", {"ANSIBLE_STRATEGY": "free"}), ("x\x1b]0;y\x07", {})],
-    ids=["another strategy in ansible.cfg", "a terminal escape in the name of a master"],
-)
 @pytest.mark.ci
-def test_rolling_maintenance_runs_and_prints_only_text_with(name, environment, workspace, tmp_path):
+def test_rolling_maintenance_runs_with_another_strategy_and_prints_no_terminal_escape_of_a_name(workspace, tmp_path):
+    name, environment = "x\x1b]0;y\x07", {"ANSIBLE_STRATEGY": "free"}
     given = {"rolling_maintenance_tasks": "restart", "rolling_services": [], "rolling_hosts": "redis-1"}
     with Deployment(host=HOSTS[:3], down_after_ms=15_000) as three:
         master = three.master()

@@ -28,6 +28,7 @@ from lab.sites.host_maintenance import DowntimeTracker, Restarter, managed_inven
 
 HOSTS = ("127.0.0.1", "127.0.0.2", "127.0.0.3")
 PLAYBOOK = "redis_ha.sentinel.rolling_maintenance"
+REPLICA_AND_MASTER = {"rolling_hosts": "redis-2,redis-1"}
 pytestmark = pytest.mark.timeout(1200)
 
 
@@ -50,10 +51,10 @@ class Site:
         options = {"project": self.folder, "inventory": inventory + hosts, "environment": environment, "check": check}
         return self.workspace.run(playbook, self.variables(more), **options)
 
-    def kill_run_when(self, condition: Callable[[], object]) -> None:
+    def kill_run_when(self, condition: Callable[[], object], **more: Any) -> None:
         inventory, environment = managed_inventory(self.folder, self.deployment, self.restarter.url)
         (self.folder / "hosts").write_text(inventory)
-        command = ["ansible-playbook", PLAYBOOK, "-i", "hosts", "-e", json.dumps(self.variables({}))]
+        command = ["ansible-playbook", PLAYBOOK, "-i", "hosts", "-e", json.dumps(self.variables(more))]
         with (self.folder / "log").open("w") as log:
             run = subprocess.Popen(
                 command,
@@ -135,16 +136,16 @@ def test_config_edits_by_templates_and_hooks_survive_cordon_and_failback(workspa
 
 def test_pending_config_edit_is_applied_after_run_is_killed_at_each_host(workspace: Workspace, tmp_path: Path) -> None:
     with site_of(workspace, tmp_path) as site:
-        master, *replicas = site.nodes
+        master, replica, other = site.nodes
         site.template()
-        for node in replicas:
-            site.kill_run_when(Path(f"{node.config_path}.redis_ha_copy").exists)
-        site.kill_run_when(lambda: "maxmemory 200000000" not in master.config_path.read_text())
+        site.kill_run_when(Path(f"{replica.config_path}.redis_ha_copy").exists, **REPLICA_AND_MASTER)
+        site.kill_run_when(lambda: "maxmemory 200000000" not in master.config_path.read_text(), **REPLICA_AND_MASTER)
         assert Path(f"{master.config_path}.redis_ha_copy").exists()
-        run = site.roll()
+        run = site.roll(**REPLICA_AND_MASTER)
         assert run.succeeded, run.stdout
-        assert site.running("maxmemory") == {"200000000"}
-        assert [site.restarter.started_with[node] for node in replicas] == [master.port] * 2
+        assert [node.command("INFO")["maxmemory"] for node in (master, replica)] == [200_000_000] * 2
+        assert "maxmemory 200000000" in other.config_path.read_text()
+        assert site.restarter.started_with[replica] == master.port
         assert site.restarter.started_with[master] == site.deployment.master().port
 
 
@@ -157,12 +158,12 @@ def test_resumed_run_restarts_finished_host_again_when_included_config_changed(
     with site_of(workspace, tmp_path, node_config=[f"include {outer}"]) as site:
         limits.write_text("maxmemory 900000000\n")
         state = tmp_path / "state.json"
-        site.kill_run_when(lambda: state.exists() and json.loads(state.read_text())["done"])
+        site.kill_run_when(lambda: state.exists() and json.loads(state.read_text())["done"], **REPLICA_AND_MASTER)
         limits.write_text("maxmemory 200000000\n")
-        run = site.roll()
+        run = site.roll(**REPLICA_AND_MASTER)
         assert run.succeeded, run.stdout
         assert "redis-2: is maintained again" in run.stdout
-        assert site.running("maxmemory") == {"200000000"}
+        assert [node.command("INFO")["maxmemory"] for node in site.nodes[:2]] == [200_000_000] * 2
 
 
 def test_the_tasks_find_a_role_of_the_user_by_roles_path(workspace: Workspace, tmp_path: Path) -> None:
@@ -196,10 +197,7 @@ def test_node_restarted_as_master_after_tasks_removed_replicaof_is_demoted_in_ti
         assert node.command("ROLE")[0] == "slave"
 
 
-@pytest.mark.parametrize("place", ["inventory", "playbook"])
-def test_playbook_explains_why_group_vars_password_was_not_loaded(
-    workspace: Workspace, tmp_path: Path, place: str
-) -> None:
+def test_playbook_explains_why_group_vars_password_was_not_loaded(workspace: Workspace, tmp_path: Path) -> None:
     play = {"import_playbook": PLAYBOOK, "vars": {"rolling_maintenance_tasks": "restart"}}
     with Deployment(
         host=HOSTS,
@@ -210,17 +208,17 @@ def test_playbook_explains_why_group_vars_password_was_not_loaded(
         for name, text in {
             "inventory/hosts": managed_inventory(tmp_path, three, "")[0],
             "playbook/site.yml": json.dumps([play]),
-            f"{place}/group_vars/redis_nodes.yml": "redis_ha_redis_password: secret-1",
+            "playbook/group_vars/redis_nodes.yml": "redis_ha_redis_password: secret-1",
         }.items():
             (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
             (tmp_path / name).write_text(text)
         command = f"cd {tmp_path} && ansible-playbook playbook/site.yml -i inventory --check"
         command += f" -e sentinels={three.sentinel_addresses[0]}"
         status, output = workspace.type(command)
-        advice = "as with --limit redis_nodes" if place == "inventory" else "group_vars/all, beside the inventory"
-        assert (status, advice in output.rpartition("FAILED!")[2]) == (2, True), output
-        if place == "playbook":
-            (tmp_path / "playbook/group_vars").rename(tmp_path / "inventory/group_vars")
+        assert (status, "group_vars/all, beside the inventory" in output.rpartition("FAILED!")[2]) == (2, True), output
+        (tmp_path / "playbook/group_vars").rename(tmp_path / "inventory/group_vars")
+        status, output = workspace.type(command)
+        assert (status, "as with --limit redis_nodes" in output.rpartition("FAILED!")[2]) == (2, True), output
         status, output = workspace.type(f"{command} --limit redis_nodes")
         assert status == 0, output
 

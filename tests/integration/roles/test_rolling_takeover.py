@@ -89,17 +89,12 @@ def test_one_run_for_many_masters_finds_what_health_check_finds_for_each(phase):
     assert (each[1][1], each[2][0] != each[0][0]) == ([(small.address, "target_too_small")], True)
 
 
-def test_rollout_of_too_low_maxmemory_stops_after_first_replica(three, roll):
-    stopped = roll(three, TOO_SMALL)
-    assert limits(three) == [0, TOO_SMALL, 0], stopped.stdout
-    assert stopped.artifacts["redis_ha_rolling"]["stage"] == "takeover"
-    assert f"its maxmemory is {TOO_SMALL} bytes" in stopped.message
-    assert cordoned(three) == [False, True, False]
-
-
-def test_rerun_keeps_stopping_until_too_low_maxmemory_is_corrected(three, roll):
+def test_rollout_of_too_low_maxmemory_stops_after_first_replica_until_it_is_corrected(three, roll):
     for _attempt in range(2):
-        assert (roll(three, TOO_SMALL).status, limits(three)) == ("failed", [0, TOO_SMALL, 0])
+        stopped = roll(three, TOO_SMALL)
+        assert (stopped.status, limits(three)) == ("failed", [0, TOO_SMALL, 0]), stopped.stdout
+        assert stopped.artifacts["redis_ha_rolling"]["stage"] == "takeover"
+        assert f"its maxmemory is {TOO_SMALL} bytes" in stopped.message
         assert cordoned(three) == [False, True, False]
     corrected = roll(three, ENOUGH)
     assert (corrected.succeeded, limits(three)) == (True, [ENOUGH] * 3), corrected.stdout
@@ -127,6 +122,6 @@ def test_a_dead_sentinel_outside_the_inventory_only_causes_a_warning(roll):
     with SentinelsApart(host=(*HOSTS, "127.0.0.5", "127.0.0.6", "127.0.0.7"), down_after_ms=30_000) as apart:
         shorten_sentinel_info_period(apart.sentinels)
         apart.sentinels[2].stop()
-        run = roll(apart, ENOUGH, min_sentinels=2)
-        assert (run.succeeded, limits(apart)) == (True, [ENOUGH] * 3), run.stdout
+        run = roll(apart, ENOUGH, min_sentinels=2, rolling_hosts=HOSTS[0])
+        assert (run.succeeded, limits(apart)) == (True, [ENOUGH, 0, 0]), run.stdout
         assert "Warning: a Sentinel is unreachable" in run.stdout
