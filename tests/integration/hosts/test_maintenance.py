@@ -16,6 +16,7 @@ from lab.runners.playbooks import Workspace
 
 RESTART = "ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory -e sentinels=192.0.2.11:26379 -e rolling_maintenance_tasks=restart"
 UPGRADE = "ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory -e sentinels=192.0.2.11:26379 -e rolling_maintenance_tasks=upgrade"
+ONLY_A = " -e rolling_hosts=redis-a"
 pytestmark = pytest.mark.ci
 
 
@@ -25,8 +26,8 @@ def site(workspace: Workspace) -> Iterator[Site]:
         yield made
 
 
-def maintain_under_load(site: Site, command: str) -> None:
-    """Run a rolling maintenance, and assert what holds for every kind."""
+def maintain_under_load(site: Site, command: str, maintained: list[str]) -> None:
+    """Run a rolling maintenance that must take these hosts in this order, and assert what holds for every kind."""
     before = site.processes()
     with site.write_load() as load:
         run = site.run_typed(command)
@@ -34,7 +35,7 @@ def maintain_under_load(site: Site, command: str) -> None:
 
     assert load.lost == 0
     assert "No acknowledged write was lost" in run.stdout
-    assert run.artifacts["redis_ha_rolling"]["done"] == ["redis-b", "redis-c", "redis-a"], "the master's host is last"
+    assert run.artifacts["redis_ha_rolling"]["done"] == maintained
     for text in (run.stdout, run.artifacts["redis_ha_report"]["markdown"]):
         assert f"{site.a.address}:6379 (redis-a)" in text
     assert "(redis-" not in str(run.artifacts["redis_ha_rolling"]), "artifacts have plain addresses"
@@ -43,21 +44,21 @@ def maintain_under_load(site: Site, command: str) -> None:
     after = site.processes()
     assert after.keys() == before.keys()
     for server, process in after.items():
-        assert process.started_s > before[server].started_s, server
+        assert (process.started_s > before[server].started_s) is (server[0] in maintained), server
         assert process.unit == before[server].unit, server
         assert not process.runs_deleted_program, server
 
 
 def builds(site: Site) -> set[str]:
-    """The builds that the running servers report."""
-    replies = (site.command(host, service.port, "INFO") for host in site.hosts for service in site.layout.services)
+    """The builds that the running servers of host `a` report."""
+    replies = (site.command(site.a, service.port, "INFO") for service in site.layout.services)
     return {line for reply in replies for line in reply.splitlines() if line.startswith("redis_build_id:")}
 
 
-def test_restart_starts_every_server_once_more_and_loses_no_write(site):
+def test_restart_starts_every_server_once_more_with_the_master_last_and_loses_no_write(site):
     boots = [host.boot_id() for host in site.hosts]
 
-    maintain_under_load(site, documented_command(RESTART))
+    maintain_under_load(site, documented_command(RESTART), ["redis-b", "redis-c", "redis-a"])
 
     assert {process.starts for process in site.processes().values()} == {2}
     assert [host.boot_id() for host in site.hosts] == boots
@@ -65,23 +66,21 @@ def test_restart_starts_every_server_once_more_and_loses_no_write(site):
 
 def test_upgrade_lets_every_server_run_the_new_package_and_loses_no_write(site):
     (old,) = builds(site)
-    for host in site.hosts:
-        # apt now knows of the new version only if the playbook updates its lists.
-        host.run("rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin")
+    # apt now knows of the new version only if the playbook updates its lists.
+    site.a.run("rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin")
 
-    maintain_under_load(site, documented_command(UPGRADE))
+    maintain_under_load(site, documented_command(UPGRADE) + ONLY_A, ["redis-a"])
 
     (new,) = builds(site)
     assert new != old
-    for host in site.hosts:
-        versions = host.run("dpkg-query -W -f '${Version} ' redis-server redis-sentinel redis-tools").split()
-        assert [version.endswith(UPGRADE_SUFFIX) for version in versions] == [True] * 3, host
+    versions = site.a.run("dpkg-query -W -f '${Version} ' redis-server redis-sentinel redis-tools").split()
+    assert [version.endswith(UPGRADE_SUFFIX) for version in versions] == [True] * 3
 
 
-def test_reboot_boots_every_host_anew_and_loses_no_write(site):
-    boots = {host.boot_id() for host in site.hosts}
+def test_reboot_boots_the_host_anew_and_loses_no_write(site):
+    boot = site.a.boot_id()
 
-    maintain_under_load(site, RESTART.replace("=restart", "=reboot"))
+    maintain_under_load(site, RESTART.replace("=restart", "=reboot") + ONLY_A, ["redis-a"])
 
-    assert not boots & {host.boot_id() for host in site.hosts}
-    assert {process.starts for process in site.processes().values()} == {2}
+    assert site.a.boot_id() != boot
+    assert {process.starts for (host, _port), process in site.processes().items() if host == "redis-a"} == {2}

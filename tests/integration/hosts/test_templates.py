@@ -55,14 +55,17 @@ def test_rolling_restart_applies_a_template_twice_although_it_names_a_former_mas
         write_project(site)
         with site.write_load() as load:
             for maxmemory, io_threads in ((200_000_000, 2), (300_000_000, 1)):
+                # The first round moves the master off `a`. Then the template is wrong about both hosts.
+                hosts = dict.fromkeys((site.a, site.master()))
                 apply_template(site, maxmemory, io_threads)
 
-                status, output = site.type(RESTART)
+                status, output = site.type(f"{RESTART} -e rolling_hosts={','.join(it.address for it in hosts)}")
 
                 assert status == 0, output
-                for host in site.hosts:
+                for host in hosts:
                     running = [site.command(host, 6379, "CONFIG", "GET", it)[1] for it in ("maxmemory", "io-threads")]
                     assert running == [str(maxmemory), str(io_threads)], host
+                for host in site.hosts:
                     assert host.run("ls /etc/redis").split() == ["redis.conf", "sentinel.conf"], "no copy is left"
 
     recording = load.recordings["mymaster"]
