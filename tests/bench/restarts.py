@@ -4,6 +4,7 @@
 """`python -m bench.restarts`: seeded restarts of a node that cannot keep its role, under write load (with PYTHONPATH=tests).
 
 Each seed restarts one replica as a master, between the calls of `wait_for_servers` that a rolling maintenance makes.
+The node loads data of every type, and a reader keeps trying its address.
 One writer asks Sentinel, and one is behind HAProxy. In some seeds a third writes to the node's own address.
 With `--control` nothing watches, and the node is demoted a second after its start, as if a task had just ended.
 """
@@ -11,27 +12,32 @@ With `--control` nothing watches, and the node is demoted a second after its sta
 from __future__ import annotations
 
 import argparse
+import itertools
 import json
 import random
 import sys
 import time
 from collections import Counter
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from dataclasses import asdict, dataclass, replace
+
+import redis
 
 from bench.campaign import add_options, in_parallel
 from lab import Deployment
+from lab.background import BackgroundThread
 from lab.checkout import CHECKOUT
 from lab.clients.haproxy import AS_ADVISED, Haproxy
 from lab.clients.writers import Writer
 from lab.runners.modules import run_module
 from lab.servers.process import Process
+from lab.servers.sample_data import READS, fill
 from lab.sites.watched_restart import Watch, forget_role, watcher_pids
 
-SERVERS = ("redis-6.0", "redis-7.0", "redis-8.2", "valkey-9.1")
+SERVERS = ("redis-6.0", "redis-6.2.6", "redis-7.0", "redis-8.2", "valkey-9.1")
 DATA = ("empty", "snapshot", "append-only file")
 NO_THIRD, FIXED, WAIVED = "Sentinel, HAProxy", "also a fixed address", "also a fixed address, waived"
-KEYS = 50_000
+ROUNDS = 3000
 
 
 @dataclass(frozen=True)
@@ -56,9 +62,25 @@ class Restart:
         return bool(self.lost or self.leftovers) or self.outcome not in expected[self.clients]
 
 
+class Reader(BackgroundThread):
+    """Reads from a node's own address, whatever its role."""
+
+    def __init__(self, node: Process) -> None:
+        super().__init__()
+        self._node = node
+
+    def work(self) -> None:
+        with self._node.client() as client:
+            for command in itertools.cycle(READS):
+                with suppress(redis.RedisError):
+                    client.execute_command(*command)
+                if self.over.wait(0.005):
+                    return
+
+
 def plan(seed: int, servers: list[str], is_control: bool) -> Restart:
-    """Every 60 seeds have each combination, with four servers."""
-    clients = (NO_THIRD, WAIVED, NO_THIRD, WAIVED, FIXED)[seed % 5]
+    """Every 60 seeds have each combination, with five servers."""
+    clients = (NO_THIRD, WAIVED, NO_THIRD, FIXED)[seed % 4]
     return Restart(seed, servers[seed % len(servers)], DATA[seed % len(DATA)], clients, is_control)
 
 
@@ -94,16 +116,15 @@ def play(trial: Restart) -> Restart:
     with Deployment(trial.server, node_config=config, down_after_ms=20_000) as deployment:
         master, node = deployment.master(), deployment.replicas()[0]
         if trial.data != "empty":
-            master.command("EVAL", f"for i = 1, {KEYS} do redis.call('SET', i, i) end", 0)
-            master.command("WAIT", 2, 5000, timeout_s=10)
+            fill(master, ROUNDS)
         # As after a switchover, the node has been told its role since its start.
         node.command("REPLICAOF", master.host, master.port)
         with ExitStack() as stack:
             proxy = stack.enter_context(Haproxy(deployment, AS_ADVISED))
             writers = [Writer.asking(deployment.sentinel_addresses), Writer.at(proxy.address)]
             writers += [] if trial.clients == NO_THIRD else [Writer.at(node.address, every_s=0.002)]
-            for writer in writers:
-                stack.enter_context(writer)
+            for client in (*writers, Reader(node)):
+                stack.enter_context(client)
             trial = _maintain(trial, deployment, node)
         holders = [master.address, *([node.address] if trial.outcome == "held" else [])]
         lost = sum(it.missing_on(*holders) for it in writers)
