@@ -25,10 +25,15 @@ class ActionModule(PlainAction):
 
         def ask(claim: Claim) -> dict[str, Any]:
             self._task.args["_lock"] = asdict(claim)
-            if claim.groups:
-                # Renewals run in the background, and must not print between the tasks.
-                self._display.verbosity = 0
             return run_module(name, task_vars)
 
+        def renew(claim: Claim) -> None:
+            # This runs in the background. It must not print between the tasks, nor use the remote folder of this task.
+            self._display.verbosity, self._connection._shell.tmpdir = 0, None
+            try:
+                ask(claim)
+            finally:
+                self.cleanup(force=True)
+
         terminal = Terminal(self._display, self._task, self._templar, task_vars or {})
-        return rolling_lock.take(ask, wanted["maintained"], terminal.show)
+        return rolling_lock.take(ask, renew, wanted["maintained"], terminal.show)

@@ -10,6 +10,7 @@ from typing import Any
 
 from ..module_utils._ansible.argspec import SERVERS
 from ..module_utils._wait.servers import ServersWait, gave_up
+from ..plugin_utils._action import rolling_lock
 from ..plugin_utils._action.polling import PollingAction
 
 
@@ -21,6 +22,12 @@ class ActionModule(PollingAction):
     wait = ServersWait
     gave_up = staticmethod(gave_up)
     gathered = ("second_masters",)
+
+    def run_module(self, name: str, task_vars: dict[str, Any] | None) -> dict[str, Any]:
+        """Run the module. A watcher that is to be started learns by which lock it can tell that its run lives."""
+        if (watch := self._task.args.get("_watch")) and "file" not in watch:
+            self._task.args["_watch"] = {**watch, "run": rolling_lock.run_name()}
+        return super().run_module(name, task_vars)
 
     def is_end(self, seen: Mapping[str, Any], first: bool) -> bool:
         """Starting the watcher of a rolling maintenance takes one run of the module."""

@@ -462,9 +462,9 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._ansible.answers import OF_TOPOLOGY
 from ..module_utils._ansible.argspec import TOPOLOGY
-from ..module_utils._ansible.module import run_module
+from ..module_utils._ansible.module import run_module, stop_on_signals
 from ..module_utils._client.pool import ConnectionPool
-from ..module_utils._client.rolling_lock import Claim, hold
+from ..module_utils._client.rolling_lock import Claim, hold, renew
 from ..module_utils._client.snapshots import take_snapshot, take_snapshots, watched_masters
 from ..module_utils._info.output import deployment_view, require_master
 from ..module_utils._model.identity import own_nodes
@@ -478,10 +478,14 @@ def show(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
         require_master(snapshot)
         return {"changed": False, "masters": {wanted: deployment_view(snapshot)}}
     claim = Claim(**module.params["_lock"]) if module.params["_lock"] else None
-    snapshots = {} if claim and claim.groups else take_snapshots(pool, watched_masters(pool))
+    if claim and claim.groups:
+        renew(pool, claim, stop_on_signals())
+        return {"changed": False, "masters": {}}
+    snapshots = take_snapshots(pool, watched_masters(pool))
     result = {"changed": False, "masters": {name: deployment_view(snapshot) for name, snapshot in snapshots.items()}}
-    if claim:
-        groups = claim.groups or [[str(node.address) for node in own_nodes(it)] for it in snapshots.values()]
+    # If no node answers, the plan says why.
+    if claim and any(node.role for snapshot in snapshots.values() for node in snapshot.nodes):
+        groups = [[str(node.address) for node in own_nodes(it)] for it in snapshots.values()]
         result["_lock"] = {"groups": groups, "is_leased": hold(pool, claim, groups)}
     return result
 

@@ -55,6 +55,7 @@ FOR_ANY_PROCESS = tuple(
         "modules/test_promoted_node.py",
         "modules/test_sick_states.py",
         "modules/test_status_after_restarts.py",
+        "modules/test_watcher_does_no_harm.py",
         "pages/test_emergency.py",
         "report/test_report_role.py",
         "roles/test_failover.py::test_each_host_switches_its_own_master_when_run_once_is_false",

@@ -25,7 +25,6 @@ def detach(work: Callable[[], None]) -> int:
     try:
         # Ansible and SSH wait until the output is closed. Ctrl-C and a hang-up reach only the old session.
         os.setsid()
-        os.chdir("/")
         for stream in range(3):
             os.dup2(os.open(os.devnull, os.O_RDWR), stream)
         work()

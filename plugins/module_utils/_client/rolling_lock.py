@@ -3,8 +3,10 @@
 
 """Takes the lock of a rolling maintenance, and leaves a process behind that holds it.
 
-On the controller, that process lives as long as the run. On a delegate it cannot see the run, so it ends after
-``LEASE_S``, and the controller keeps starting new ones. This module is private to the collection redis_ha.sentinel.
+On the controller, that process lives as long as the run. On a delegate it cannot see the run, so it ends after a
+lease. By then the controller has started a module that holds the lock in the foreground, until its SSH session ends.
+
+This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -14,12 +16,14 @@ import signal
 import socket
 import time
 from collections.abc import Mapping, Sequence
-from contextlib import closing
+from contextlib import closing, suppress
 from dataclasses import dataclass
+from pathlib import Path
+from typing import Callable
 
 from .._model.address import Address, parse_address
-from .._model.errors import failure
-from .._model.replies import parse_client_list
+from .._model.errors import ServerError, failure
+from .._model.replies import ClientRow, parse_client_list
 from .._model.rolling_lock import holders, lock_name
 from .background import detach
 from .pool import ConnectionPool
@@ -40,7 +44,8 @@ class Claim:
         is_checked: Whether to look for other runs.
         controller: The name of the machine on which ``pid``, the process of Ansible, and ``file`` are.
         file: The run deletes it to withdraw the claim.
-        groups: The nodes of each master; empty if they have to be asked for.
+        groups: The nodes of each master, if the claim is only renewed.
+        lease_s: How long a holder lives that cannot see the run.
     """
 
     run: str
@@ -51,6 +56,7 @@ class Claim:
     pid: int
     file: str
     groups: Sequence[Sequence[str]] = ()
+    lease_s: float = LEASE_S
 
     def stands(self) -> bool:
         """Return whether the run is on this machine, is alive, and has not withdrawn the claim."""
@@ -58,65 +64,93 @@ class Claim:
             os.kill(self.pid, 0)
         except OSError:
             return False
+        # A killed process stays until its parent reaps it. The first process of a container may never do that.
+        with suppress(OSError):
+            if Path(f"/proc/{self.pid}/stat").read_bytes().rpartition(b") ")[2].startswith(b"Z"):
+                return False
         return self.controller == socket.gethostname() and os.path.exists(self.file)
 
 
 def hold(pool: ConnectionPool, claim: Claim, groups: Sequence[Sequence[str]]) -> bool:
-    """Lock the nodes of these masters. Return whether the lock will end unless the claim is repeated.
+    """Lock the nodes of these masters. Return whether the lock will end unless the claim is renewed.
 
     This closes ``pool``.
 
     Raises:
-        RefusedError: Another run holds the lock.
+        RefusedError: Another run holds the lock, or no node has accepted it.
     """
-    names = {
-        parse_address(node): lock_name(claim.run, claim.turn, (it for it in nodes if it in claim.maintained))
-        for nodes in groups
-        for node in nodes
-    }
-    is_leased = not claim.stands()
+    names, is_leased = _names(claim, groups), not claim.stands()
+    checked = list(names) if claim.is_checked else []
     # A run that only waits must not show itself, or the holder would take it for a rival.
-    _refuse_others(pool, claim, list(names))
+    _refuse_others(pool, claim, checked)
     # The holder would keep these connections open.
     pool.close()
     wait, ready = os.pipe()
-    holder = detach(lambda: _beat(pool.another(), names, ready, None if is_leased else claim))
+
+    def work() -> None:
+        own, end_s = pool.another(), time.monotonic() + claim.lease_s
+        failures = _beat(own, names)
+        os.write(ready, failures[0].encode()[:500] if len(failures) == len(names) > 0 else b"")
+        os.close(ready)
+        _keep_beating(own, names, (lambda: time.monotonic() < end_s) if is_leased else claim.stands)
+
+    holder = detach(work)
     os.close(ready)
-    os.read(wait, 1)
+    refusal = os.read(wait, 500).decode(errors="replace")
     os.close(wait)
     try:
+        if refusal:
+            raise failure("lock_failed", f"no node has accepted the lock of the rolling maintenance: {refusal}")
         with closing(pool.another()) as again:
-            _refuse_others(again, claim, list(names))
+            _refuse_others(again, claim, checked)
     except BaseException:
         os.kill(holder, signal.SIGKILL)
         raise
     return is_leased
 
 
+def renew(pool: ConnectionPool, claim: Claim, should_stop: Callable[[], bool]) -> None:
+    """Hold the lock in this process, for the claim's lease or until the controller hangs up."""
+    end_s = time.monotonic() + claim.lease_s
+    _keep_beating(pool, _names(claim, claim.groups), lambda: time.monotonic() < end_s and not should_stop())
+
+
+def runs_on(pool: ConnectionPool, nodes: Sequence[Address]) -> dict[str, tuple[Address, ClientRow]]:
+    """Return each run that holds the lock on any of these nodes, with one such node and its connection there."""
+    listings = pool.gather(nodes, lambda node: pool.node(node).query("CLIENT", "LIST", timeout_s=_ANSWER_S))
+    rows = {node: parse_client_list(it) for node, it in listings.items() if isinstance(it, str)}
+    return {run: (node, row) for node in reversed(rows) for run, row in holders(rows[node]).items()}
+
+
+def _names(claim: Claim, groups: Sequence[Sequence[str]]) -> dict[Address, str]:
+    return {
+        parse_address(node): lock_name(claim.run, claim.turn, (it for it in nodes if it in claim.maintained))
+        for nodes in groups
+        for node in nodes
+    }
+
+
 def _refuse_others(pool: ConnectionPool, claim: Claim, nodes: Sequence[Address]) -> None:
-    asked = nodes if claim.is_checked else ()
-    listings = pool.gather(asked, lambda node: pool.node(node).query("CLIENT", "LIST", timeout_s=_ANSWER_S))
-    for node, listing in listings.items():
-        for run, row in holders(parse_client_list(listing) if isinstance(listing, str) else ()).items():
-            if run != claim.run:
-                raise failure(
-                    "another_maintenance",
-                    f"another rolling maintenance is running: its connection to {node} comes from {row.host}",
-                )
+    for run, (node, row) in runs_on(pool, nodes).items():
+        if run != claim.run:
+            raise failure(
+                "another_maintenance",
+                f"another rolling maintenance is running: its connection to {node} comes from {row.host}",
+            )
 
 
-def _beat(pool: ConnectionPool, names: Mapping[Address, str], ready: int, claim: Claim | None) -> None:
-    """Keep the connections named and in use, while the ``claim`` stands, or without one until the lease ends."""
+def _beat(pool: ConnectionPool, names: Mapping[Address, str]) -> list[str]:
+    """Name each connection, which also uses it. Return the errors."""
+    named = pool.gather(
+        names, lambda node: pool.lock(node).query("CLIENT", "SETNAME", names[node], timeout_s=_ANSWER_S)
+    )
+    return [str(it) for it in named.values() if isinstance(it, ServerError)]
 
-    def beat() -> None:
-        pool.gather(names, lambda node: pool.lock(node).query("CLIENT", "SETNAME", names[node], timeout_s=_ANSWER_S))
 
-    end_s = time.monotonic() + LEASE_S
-    beat()
-    os.close(ready)
-    beaten_s = time.monotonic()
-    while claim.stands() if claim else time.monotonic() < end_s:
+def _keep_beating(pool: ConnectionPool, names: Mapping[Address, str], goes_on: Callable[[], bool]) -> None:
+    beaten_s = 0.0
+    while goes_on():
         if time.monotonic() - beaten_s >= BEAT_S:
-            beat()
+            _beat(pool, names)
             beaten_s = time.monotonic()
         time.sleep(BEAT_S / 5)

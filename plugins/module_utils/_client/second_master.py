@@ -21,6 +21,17 @@ from .connection import KILL_CLIENTS, Client
 from .views import ask_node_and_settings
 
 
+def possible_writes(client: Client, commands: Sequence[str]) -> set[str]:
+    """Return those ``commands`` that the node flags as writes, or whose flags it does not tell.
+
+    Raises:
+        LinkError: The node cannot be asked.
+    """
+    (reply,) = client.query_many([("COMMAND", "INFO", *commands)], keep_errors=True) if commands else [None]
+    rows = reply if isinstance(reply, list) else []
+    return set(commands) - {name for name, row in zip(commands, rows) if row and "write" not in row[2]}
+
+
 def demote(
     client: Client,
     master: Address,

@@ -440,9 +440,14 @@ SECTIONS = (
                 "{node}.",
             ),
             "another_maintenance": Row(
-                "Another [rolling maintenance](../guides/rolling-maintenance.md#one-run-at-a-time) of these nodes is "
-                "running.",
+                "Another [rolling maintenance](../guides/rolling-maintenance.md#one-run-at-a-time) with these "
+                "Sentinels is running.",
                 "Wait until it has ended, or stop it. Then run the same command again.",
+            ),
+            "lock_failed": Row(
+                "No node has accepted the [lock](rolling-maintenance.md#the-watcher-and-the-lock) of a rolling "
+                "maintenance.",
+                "Allow `CLIENT SETNAME` on the nodes, or mend the cause that the message names. Then run it again.",
             ),
             "target_in_maintenance": Row(
                 "A rolling maintenance may take the replica down at any moment, so it must not be promoted.",

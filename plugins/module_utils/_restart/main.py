@@ -18,18 +18,20 @@ from collections.abc import Iterable, Mapping, Sequence
 from contextlib import closing, suppress
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from .._client.background import detach
 from .._client.clock import Clock
 from .._client.polling import polling_loop
 from .._client.pool import ConnectionPool
+from .._client.rolling_lock import runs_on
+from .._client.second_master import possible_writes
 from .._client.snapshots import take_snapshots
 from .._model.address import Address, parse_address
 from .._model.errors import ServerError
-from .._model.replies import parse_client_list
-from .._model.rolling_lock import FREE_AFTER_S, holders
-from .._model.snapshot import Snapshot
+from .._model.identity import own_nodes
+from .._model.rolling_lock import FREE_AFTER_S
+from .._model.snapshot import NodeView, Snapshot
 from .._state.node_remedies import hold_before_demotion, hold_remedy
 from .._state.node_state import is_loading
 from .._wait.second_masters import Return, second_masters
@@ -43,6 +45,14 @@ DESERTED_S = 5
 """After so long without any Sentinel, nothing could be decided, and the addresses may soon be somebody else's."""
 
 
+class Run(NamedTuple):
+    """The rolling maintenance: its name in the lock, nodes that have its lock, and how long a watcher may outlive it."""
+
+    name: str
+    locked: Sequence[Address]
+    timeout_s: float
+
+
 def begin_watch(
     pool: ConnectionPool,
     rewrite: bool,
@@ -51,18 +61,26 @@ def begin_watch(
     gated: Sequence[str],
     unsaved: Sequence[str],
     roleless: Sequence[str],
+    run: str,
 ) -> dict[str, Any]:
-    """Start to watch the ``nodes`` of each master, unless one is a master, or is in ``gated`` and endangered by clients."""
+    """Start to watch the ``nodes`` of each master.
+
+    Do not if one is a master, if one is in ``gated`` and endangered by clients, or unless ``run`` alone has the lock.
+    """
     if found := endangered(pool, *(list(map(parse_address, it)) for it in (gated, unsaved, roleless))):
         return {"watcher_file": "", "endangered": {str(node): clients for node, clients in found.items()}}
     snapshots = take_snapshots(pool, nodes)
     for name, them in nodes.items():
         if any(snapshots[name].same(parse_address(it), snapshots[name].master_address) for it in them):
             return {"watcher_file": "", "masters": [name]}
+    # Any node may die meanwhile, so the lock is looked for on all nodes of a master.
+    locked = [node.address for snapshot in list(snapshots.values())[:1] for node in own_nodes(snapshot)]
+    if runs_on(pool, locked).keys() != {run}:
+        return {"watcher_file": "", "is_unlocked": True}
     watchers = [it for name, them in nodes.items() for it in _watchers(pool, snapshots[name], them, rewrite)]
     pool.close()
     with suppress(OSError):
-        return {"watcher_file": _start(watchers, timeout_s) if watchers else ""}
+        return {"watcher_file": _start(watchers, Run(run, locked, timeout_s)) if watchers else ""}
     return {"watcher_file": ""}
 
 
@@ -91,14 +109,17 @@ def end_watch(
     result = {"returns": {node: str(it) for node, it in returns.items()}, "changed": is_changed}
     for name, them in nodes.items():
         if written := [it for it in them if returns.get(it) in (Return.HELD, Return.WRITTEN)]:
-            return {**result, **_failure(take_snapshots(pool, [name])[name], written[0], returns[written[0]])}
+            return {**result, **_failure(pool, take_snapshots(pool, [name])[name], written[0], returns[written[0]])}
     if is_settled and file:
         Path(file).unlink(missing_ok=True)
     return result
 
 
-def _failure(snapshot: Snapshot, node: str, found: Return) -> dict[str, Any]:
+def _failure(pool: ConnectionPool, snapshot: Snapshot, node: str, found: Return) -> dict[str, Any]:
     text = f"{node} came back as a second master, and took writes that the master lacks"
+    with suppress(ServerError):
+        if possible_writes(pool.node(parse_address(node)), ["info"]):
+            text = f"{text.replace('took', 'may have taken')}: it refuses COMMAND INFO, which tells reads from writes"
     if found == Return.HELD:
         text, remedy = f"{text}. It is held, so that no resync erases them", hold_remedy(snapshot)
     else:
@@ -116,17 +137,22 @@ def _watchers(pool: ConnectionPool, snapshot: Snapshot, nodes: Iterable[str], re
         connect_timeout_s=CONNECT_TIMEOUT_S,
     )
     views = [
-        node if node.role and not node.is_master else replace(master, address=node.address, run_id="")
+        node if node.role and not node.is_master else _like(master, node.address)
         for node in map(snapshot.node, map(parse_address, nodes))
         if node is not None and node is not master
     ]
-    watchers = [Watcher(ConnectionPool(options), snapshot.master_name, master.address, view, rewrite) for view in views]
+    watchers = [Watcher(ConnectionPool(options), snapshot.master_name, view, rewrite) for view in views]
     for watcher in watchers:
         watcher.pool.loopbacks = pool.loopbacks
     return watchers
 
 
-def _start(watchers: Sequence[Watcher], timeout_s: float) -> str:
+def _like(master: NodeView, address: Address) -> NodeView:
+    # Its version may be older.
+    return replace(master, address=address, run_id="", compatible_version=(0, 0, 0))
+
+
+def _start(watchers: Sequence[Watcher], run: Run) -> str:
     """Start the process, and return the path of its file."""
     handle, path = tempfile.mkstemp(prefix="redis_ha_watcher_")
 
@@ -144,47 +170,40 @@ def _start(watchers: Sequence[Watcher], timeout_s: float) -> str:
         before = [it.node.run_id for it in watchers]
         for thread in threads:
             thread.start()
-        _wait_while_needed(watchers, before, Path(path), timeout_s)
+        _wait_while_needed(watchers, before, Path(path), run)
         over.set()
         for thread in threads:
             thread.join()
-        Path(path).unlink()
+        # The run may still be alive, and nothing else would tell it that writes may be lost.
+        if Return.WAS_MASTER.value not in Path(path).read_text("utf-8"):
+            Path(path).unlink()
 
     detach(watch)
     os.close(handle)
     return path
 
 
-def _wait_while_needed(watchers: Sequence[Watcher], before: Sequence[str], file: Path, timeout_s: float) -> None:
+def _wait_while_needed(watchers: Sequence[Watcher], before: Sequence[str], file: Path, run: Run) -> None:
     """Return when the run has deleted ``file``, or has ended and needs the watchers no longer.
 
     While the run lives, a node that is back may restart again, as after an upgrade and then a reboot. Its lock shows
-    that it lives. After that the watchers end when the nodes are back, another run takes over, or after ``timeout_s``.
+    that it lives. After that the watchers end when the nodes are back, another run takes over, or after a timeout.
     """
     with closing(watchers[0].pool.another()) as pool:
-        own: set[str] = set()
         runs: set[str] = set()
         heard_s = alive_s = 0.0
         looked_s = -LOOK_FOR_RUN_S
         for now_s in polling_loop(Clock(), 0.2):
             is_down = any(it.is_down for it in watchers)
             if now_s - looked_s >= LOOK_FOR_RUN_S:
-                runs, looked_s = _runs(pool, watchers[0].master), now_s
-                own = own or runs
-                alive_s = now_s if own & runs else alive_s
+                runs, looked_s = set(runs_on(pool, run.locked)), now_s
+                alive_s = now_s if run.name in runs else alive_s
                 heard_s = now_s if not is_down or _has_sentinel(pool) else heard_s
             is_back = all(it.node.run_id != run_id for it, run_id in zip(watchers, before))
-            has_ended = bool(own) and now_s - alive_s > FREE_AFTER_S
-            is_done = not is_down and (bool(runs - own) or (has_ended and is_back))
-            if is_done or not file.exists() or looked_s - heard_s > DESERTED_S or now_s - alive_s > timeout_s:
+            has_ended = now_s - alive_s > FREE_AFTER_S
+            is_done = not is_down and (bool(runs - {run.name}) or (has_ended and is_back))
+            if is_done or not file.exists() or looked_s - heard_s > DESERTED_S or now_s - alive_s > run.timeout_s:
                 return
-
-
-def _runs(pool: ConnectionPool, node: Address) -> set[str]:
-    """Return the rolling maintenances that hold the lock on a node."""
-    with suppress(ServerError):
-        return set(holders(parse_client_list(pool.node(node).query("CLIENT", "LIST"))))
-    return set()
 
 
 def _has_sentinel(pool: ConnectionPool) -> bool:

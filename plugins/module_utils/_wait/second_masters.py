@@ -12,7 +12,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable, Mapping
 
 from .._model.address import Address
 from .._model.hold import is_held
@@ -24,13 +24,13 @@ from .._model.text_enum import TextEnum
 
 CHANGES_OF_ROLE = frozenset({"slaveof", "replicaof", "failover"})
 """A node that has run one of these commands since its start may have been promoted, and is left alone."""
-_NO_WRITES = re.compile(
+_HOUSEKEEPING = re.compile(
     r"(acl|client|cluster|command|config|latency|memory|module|script|sentinel|slowlog)(\|.*)?"
     r"|auth|hello|select|ping|echo|quit|info|role|time|dbsize|lastsave|replconf|p?sync|multi|exec|discard|watch"
     r"|eval(sha)?(_ro)?|publish|p?(un)?subscribe"
-    r"|h?m?get|hgetall|h?exists|type|p?ttl|[hsz]?scan|[hlx]len|[sz]card|[lxz]range|smembers|sismember|zscore"
 )
-"""What Sentinels, proxies, monitors and readers commonly send. The commands of a script have their own statistics."""
+"""What Sentinels, proxies, monitors and we send. The commands inside a script have their own statistics."""
+FLUSHES = frozenset({"flushall", "flushdb"})
 
 
 class Return(TextEnum):
@@ -42,23 +42,35 @@ class Return(TextEnum):
     UNSEEN = "unseen"
     """It is not known whether it took a write as a second master."""
     WAS_MASTER = "was_master"
-    """It was made the master after the watch had begun, and went down as the master."""
+    """It was promoted or took writes as a master after the watch had begun, and lost that role with no switchover."""
     HELD = "held"
     """It took a write as a second master, and a hold keeps its data."""
     WRITTEN = "written"
     """It took a write as a second master, and could not be held."""
 
 
-def has_taken_writes(everything: str) -> bool:
+def data_commands(commands: Iterable[str]) -> list[str]:
+    """Return those ``commands`` that may read or write keys."""
+    return sorted(it for it in commands if not _HOUSEKEEPING.fullmatch(it))
+
+
+def commands_between(before: Mapping[str, str], now: Mapping[str, str]) -> set[str]:
+    """Return the commands that a node has run between two readings of its ``INFO all``."""
+    calls = {key: value.partition(",")[0] for key, value in now.items() if key.startswith("cmdstat_")}
+    grown = (key for key, it in calls.items() if it != before.get(key, "calls=0").partition(",")[0])
+    return {key.removeprefix("cmdstat_").lower() for key in grown}
+
+
+def has_taken_writes(everything: str, possible_writes: Collection[str]) -> bool:
     """Return whether a node has taken a write since its start, from its ``INFO all``.
 
     The count of changes knows every command, but a save resets it, and it includes what the node has loaded from an
-    append-only file. With such a file, it counts only if the node has run a command that may write.
+    append-only file. With such a file, it counts only if the node has run ``possible_writes``.
     """
-    info, commands = parse_info(everything), parse_commands(everything)
+    info = parse_info(everything)
     is_changed = info.get("rdb_changes_since_last_save") != "0"
-    is_suspect = info.get("aof_enabled") != "1" or not all(map(_NO_WRITES.fullmatch, commands))
-    return any(map(is_write, commands)) or (is_changed and is_suspect)
+    is_suspect = info.get("aof_enabled") != "1" or bool(possible_writes)
+    return any(map(is_write, parse_commands(everything))) or (is_changed and is_suspect)
 
 
 def second_masters(snapshot: Snapshot, expected: Iterable[Address]) -> dict[Address, Address]:

@@ -15,6 +15,7 @@ from lab.clients.haproxy import AS_ADVISED, Haproxy
 from lab.clients.writers import Writer
 from lab.hosts.layouts import DEBIAN, Layout, Service
 from lab.hosts.site import Site
+from lab.runners.playbooks import Workspace
 
 PLAYBOOK = "redis_ha.sentinel.rolling_maintenance"
 FILE = "/etc/store/redis.conf"
@@ -47,6 +48,13 @@ INSTALL = f"""
   become: true
   when: installed is changed
 """
+
+
+@pytest.fixture(scope="module")
+def workspace():
+    """Ansible's default. Each module is then a file in a remote folder, which ends with its task."""
+    with Workspace(pipelining=False) as made:
+        yield made
 
 
 @contextlib.contextmanager

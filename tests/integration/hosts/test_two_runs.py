@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import re
 import signal
 from concurrent.futures import ThreadPoolExecutor
 
@@ -14,6 +15,7 @@ import pytest
 
 from lab.hosts.commands import wait_until
 from lab.hosts.site import Site
+from lab.runners.playbooks import Workspace
 
 pytestmark = pytest.mark.timeout(900)
 
@@ -29,6 +31,13 @@ SLOW = """
   ansible.builtin.command: systemctl restart redis-server
   become: true
 """
+
+
+@pytest.fixture(scope="module")
+def workspace():
+    """Ansible's default. Each module is then a file in a remote folder, which ends with its task."""
+    with Workspace(pipelining=False) as made:
+        yield made
 
 
 @contextlib.contextmanager
@@ -63,6 +72,33 @@ def test_second_run_and_a_switchover_to_the_host_are_refused_while_the_first_liv
         assert (status, site.command(site.b, 6379, "GET", "key")) == (0, "kept"), output
 
 
+def lock_connections(site):
+    """Return the ids of the connections that mark the node on b as maintained."""
+    return set(
+        re.findall(rf"(?m)^id=(\d+) .*:rolling/\S*{site.b.address}", site.command(site.a, 6379, "CLIENT", "LIST"))
+    )
+
+
+@pytest.mark.ci
+def test_lock_on_a_delegate_holds_while_ssh_is_slow_and_leaves_nothing_after_a_kill(workspace):
+    with Site(workspace) as site, waiting_on_b(site, "-e redis_ha_delegate_to=redis-c"):
+        samples = []
+
+        def has_seen(count):
+            samples.append(lock_connections(site))
+            return len(set().union(*samples)) >= count
+
+        wait_until(lambda: has_seen(2), "the first renewal")
+        # A module takes four commands until it runs, and each reads this file.
+        site.c.write("/home/deploy/.bashrc", "sleep 4\n", owner="deploy")
+        wait_until(lambda: has_seen(len(samples[0]) + 2) and min(samples[0], key=int) not in samples[-1], "a slow one")
+        assert all(samples)
+        site.c.run("rm /home/deploy/.bashrc")
+        os.kill(int((site.project / "pid").read_text()), signal.SIGKILL)
+        wait_until(lambda: not lock_connections(site), "the lock to end", 15)
+        wait_until(lambda: not site.c.run("ls /home/deploy/.ansible/tmp"), "the modules to be removed")
+
+
 def test_drill_is_refused_during_a_maintenance(workspace):
     with Site(workspace) as site, waiting_on_b(site):
         given = {"master_name": "mymaster", "drill": True, "expected_master": f"{site.a.address}:6379"}
@@ -89,7 +125,7 @@ def test_run_is_not_green_if_sentinel_has_made_the_node_the_master_before_its_re
             wait_until(lambda: site.command(site.a, 6379, "ROLE")[0] == "slave", "the failover")
             site.wait_until_healthy()
         status, output = first.result()
-        assert (status, "went down without a switchover" in " ".join(output.split())) == (2, True), output
+        assert (status, "lost that role without a switchover" in " ".join(output.split())) == (2, True), output
 
 
 def priorities(site):

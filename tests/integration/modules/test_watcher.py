@@ -19,7 +19,7 @@ from lab.servers.certificates import make_certificates
 from lab.servers.queries import config_get, info
 from lab.sites.watched_restart import Watch, forget_role, watcher_pids
 
-BOTH_FENCES = pytest.mark.parametrize("server", ["redis-6.0", "redis-7.0"])
+BOTH_FENCES = pytest.mark.parametrize("server", ["redis-6.0", "redis-6.2.6", "redis-7.0"])
 
 
 def restart_as_master(node: Process) -> None:
@@ -97,6 +97,7 @@ def test_node_is_not_demoted_or_left_fenced_if_the_master_has_died_meanwhile(ser
         Deployment(server, down_after_ms=60_000) as deployment,
         Watch(deployment, node := deployment.replicas()[0], timeout=8) as watch,
     ):
+        watch.unlock()
         deployment.master().kill()
         restart_as_master(node)
         wait_for_end(deployment, watch)
@@ -145,6 +146,7 @@ def test_watcher_ends_after_its_timeout_or_without_sentinels():
     with Deployment() as deployment:
         node = deployment.replicas()[0]
         with Watch(deployment, node, timeout=5) as watch:
+            watch.unlock()
             wait_for_end(deployment, watch)
         with Watch(deployment, node) as watch:
             for process in (node, *deployment.sentinels):

@@ -10,6 +10,8 @@ import os
 import re
 import shlex
 import signal
+import socket
+import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, Self
@@ -39,7 +41,7 @@ def watcher_pids(file: str) -> list[int]:
 
 
 class Watch:
-    """The watch over some nodes. `options` go to the module. A watcher that is left ends with the `with` block.
+    """The lock and the watch over some nodes. `options` go to the modules. Both end with the `with` block.
 
     Attributes:
         started: The result of the first call.
@@ -56,15 +58,30 @@ class Watch:
         self._gated = [it.address for it in nodes if is_gated]
 
     def __enter__(self) -> Self:
-        asked = {"nodes": self._nodes, "gated": self._gated, "unsaved": self._gated, "roleless": []}
+        handle, self._claim_file = tempfile.mkstemp(prefix="redis_ha_lock_")
+        os.close(handle)
+        claim = {"run": "lab", "turn": 1, "maintained": [], "is_checked": False, "file": self._claim_file}
+        claim |= {"controller": socket.gethostname(), "pid": os.getpid()}
+        connection = {key: it for key, it in self._options.items() if key not in ("timeout", "rewrite_config")}
+        run_in_subprocess("topology_info", _lock=claim, **connection)
+        asked = {"nodes": self._nodes, "gated": self._gated, "unsaved": self._gated, "roleless": [], "run": "lab"}
         self.started = run_in_subprocess("wait_for_servers", _watch=asked, **self._options)
         self.file = self.started["watcher_file"]
         return self
 
     def __exit__(self, *_: object) -> None:
+        self.unlock()
         self.kill()
         if self.file:
             Path(self.file).unlink(missing_ok=True)
+
+    @property
+    def is_running(self) -> bool:
+        return bool(watcher_pids(self.file))
+
+    def unlock(self) -> None:
+        """Give up the lock, as a run does that has ended."""
+        Path(self._claim_file).unlink(missing_ok=True)
 
     def kill(self, number: signal.Signals = signal.SIGKILL) -> None:
         for pid in watcher_pids(self.file):

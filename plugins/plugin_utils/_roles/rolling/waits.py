@@ -16,6 +16,7 @@ from ..._records.parser import parse
 from ..._records.task import TaskResult
 from . import watch
 from .aof import Files, timeout_message, unfinished_files, waiting_line
+from .batch import plan_takedown
 from .plan import failed_checks
 from .takedown import replaced_sentinels
 from .turn import Turn
@@ -39,11 +40,23 @@ def start_watcher(turn: Turn) -> None:
     asked = watch.request(turn.plan.nodes, turn.batch.edits, turn.options["rewrite_config"], turn.batch.waivers)
     if asked["nodes"]:
         arguments = {**turn.role_options("rewrite_config", "timeout"), "_watch": asked}
-        started = turn.run_module("wait_for_servers", arguments)
+        if (started := turn.run_module("wait_for_servers", arguments)).get("is_unlocked"):
+            _lock_and_check_again(turn)
+            started = turn.run_module("wait_for_servers", arguments)
         turn.stop_if("watch", parse(TaskResult, started).failure(final_key="settled"))
         turn.stop_if("watch", watch.refusal(started))
         turn.progress.watcher = {"nodes": asked["nodes"], "file": started.get("watcher_file", "")}
+    elif turn.options["before_tasks"]:
+        # No watcher has looked for the lock, and the user's tasks may have taken long.
+        _lock_and_check_again(turn)
     turn.progress.down_since_s = time.time()
+
+
+def _lock_and_check_again(turn: Turn) -> None:
+    """Take a lock that has lapsed. Another run may have changed the deployment meanwhile."""
+    topology = turn.topology(_lock={"maintained": list(turn.batch.servers)})
+    turn.stop_if("watch", topology.failure(final_key="masters"))
+    turn.stop_if("watch", plan_takedown(turn.batch, turn.record, topology.masters, ()).refusal)
 
 
 def verify(turn: Turn) -> None:

@@ -47,6 +47,8 @@ def refusal(started: Result) -> str:
     """Return why the nodes must not restart, from the result of the watcher's start; empty if they may."""
     if names := started.get("masters"):
         return f"the master of {', '.join(names)} has moved to this host since it was drained"
+    if started.get("is_unlocked"):
+        return "the run has lost its lock, and CLIENT LIST does not show it although it was taken again"
     endangered = started.get("endangered", {})
     causes = (f"{node} does not save its role, and {clients}" for node, clients in endangered.items())
     return "; ".join(causes) + bool(endangered) * (
@@ -70,9 +72,9 @@ def doubts(wait: Result) -> dict[str, list[str]]:
 
 
 def lost_masters(nodes: Iterable[str]) -> str:
-    """Say that these nodes went down as masters; nothing if there are none."""
+    """Say that these nodes lost the role of a master; nothing if there are none."""
     return " ".join(
-        f"{node} became the master during its maintenance, and went down without a switchover, so acknowledged writes "
-        "may be lost."
+        f"{node} became a master during its maintenance, and lost that role without a switchover, so acknowledged "
+        "writes may be lost."
         for node in nodes
     )

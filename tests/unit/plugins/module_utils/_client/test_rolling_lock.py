@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 import socket
+import subprocess
 from dataclasses import replace
 
 import pytest
@@ -47,6 +48,15 @@ def test_claim_stands_only_while_its_run_lives_on_this_machine(tmp_path):
     claim = Claim("a", 1, [], True, socket.gethostname(), os.getpid(), str(tmp_path))
     changes = ({}, {"controller": "elsewhere"}, {"file": str(tmp_path / "gone")}, {"pid": 2**22 + 1})
     assert [replace(claim, **it).stands() for it in changes] == [True, False, False, False]
+
+
+def test_claim_of_a_killed_run_ends_although_nobody_has_reaped_it(tmp_path):
+    with subprocess.Popen(["cat"], stdin=subprocess.PIPE) as run:
+        claim = Claim("a", 1, [], True, socket.gethostname(), run.pid, str(tmp_path))
+        assert claim.stands()
+        run.kill()
+        os.waitid(os.P_PID, run.pid, os.WEXITED | os.WNOWAIT)
+        assert not claim.stands()
 
 
 def test_second_run_is_refused_before_it_shows_itself():

@@ -27,14 +27,17 @@ def now_s(monkeypatch, tmp_path):
 def test_waits_out_a_killed_run_but_not_a_living_one(now_s, tmp_path, free_after_s, is_taken):
     lines = []
     result = rolling_lock.take(
-        lambda _claim: {"_lock": {"is_leased": False}} if now_s() >= free_after_s else dict(TAKEN), [], lines.append
+        lambda _claim: {"_lock": {"is_leased": False}} if now_s() >= free_after_s else dict(TAKEN),
+        print,
+        [],
+        lines.append,
     )
     assert (result, len(lines), now_s() < 20) == ({} if is_taken else TAKEN, bool(free_after_s), True)
     assert len(list(tmp_path.iterdir())) == is_taken
 
 
 def test_next_claim_withdraws_the_last_one_and_a_lease_is_renewed_until_the_release(now_s, monkeypatch):
-    claims, renewals = [], []
+    claims, background = [], []
 
     def ask(claim):
         claims.append(claim)
@@ -42,10 +45,30 @@ def test_next_claim_withdraws_the_last_one_and_a_lease_is_renewed_until_the_rele
             rolling_lock.release()
         return {"_lock": {"is_leased": True, "groups": [["a:1"]]}}
 
-    monkeypatch.setattr(rolling_lock, "detach", renewals.append)
-    rolling_lock.take(ask, ["a:1"], print)
-    rolling_lock.take(ask, [], print)
+    monkeypatch.setattr(rolling_lock, "detach", background.append)
+    rolling_lock.take(ask, ask, ["a:1"], print)
+    rolling_lock.take(ask, ask, [], print)
     assert [claim.stands() for claim in claims] == [False, True]
-    for renew in renewals:
-        renew()
-    assert [(it.turn, it.is_checked, it.groups) for it in claims[2:]] == [(1, False, [["a:1"]])] * 2
+    # Each session ends at once, as when the delegate has gone.
+    monkeypatch.setattr(rolling_lock, "_run_session", lambda renew, claim: renew(claim))
+    monkeypatch.setattr(rolling_lock, "detach", lambda work: work() and 7)
+    monkeypatch.setattr(rolling_lock.os, "waitpid", lambda _pid, _options: (7, 0))
+    for keep_renewing in background:
+        keep_renewing()
+    assert [(it.turn, it.lease_s, it.groups) for it in claims[2:]] == [(1, 45, [["a:1"]])] * 2
+
+
+@pytest.mark.parametrize(
+    ("took_s", "is_leased", "leases_s"), [(1, True, [12]), (15, True, [12, 42]), (15, False, [12])]
+)
+def test_slow_delegate_gets_a_lease_that_outlasts_its_first_renewal(now_s, monkeypatch, took_s, is_leased, leases_s):
+    asked_s = []
+
+    def ask(claim):
+        asked_s.append(claim.lease_s)
+        rolling_lock.time.sleep(took_s)
+        return {"_lock": {"is_leased": is_leased, "groups": [["a:1"]]}}
+
+    monkeypatch.setattr(rolling_lock, "detach", lambda _work: 0)
+    rolling_lock.take(ask, print, [], print)
+    assert asked_s == leases_s

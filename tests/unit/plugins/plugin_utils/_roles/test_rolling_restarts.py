@@ -132,7 +132,7 @@ def test_stop_at_the_gate_names_the_clients_and_the_waiver():
 def test_run_is_not_green_if_a_node_went_down_as_the_master_and_later_summaries_still_say_so():
     wait = {"settled": True, "returns": {NODE: "was_master"}}
     visit = Visit(at(["redis-2"], wait_for_servers=wait), ("check", "verify", "release"))
-    said = f"{NODE} became the master during its maintenance, and went down without a switchover"
+    said = f"{NODE} became a master during its maintenance, and lost that role without a switchover"
     assert (visit.stopped["stage"], said in visit.stopped["msg"]) == ("maintenance", True)
     assert headline(visit.state).startswith(said)
 
@@ -214,3 +214,22 @@ def test_rolling_timeout_limits_every_restart():
 @pytest.mark.parametrize("output", ["failed Job for store failed.", ""])
 def test_restart_without_the_word_done_has_failed(output):
     assert restarted(output)[0].startswith("store could not be restarted: ")
+
+
+UNLOCKED, STARTED = {"settled": False, "is_unlocked": True}, {"settled": False, "watcher_file": "/f"}
+RIVAL = {"failed": True, "error": "another_maintenance", "msg": "another rolling maintenance is running"}
+
+
+@pytest.mark.parametrize(
+    ("now", "second", "said"),
+    [
+        (topology(), STARTED, ""),
+        (topology(), UNLOCKED, "the run has lost its lock"),
+        (RIVAL, STARTED, "another rolling maintenance is running"),
+        ({"masters": {"shop": master(6379, (1, 2, 3), state="down", error="refused")}}, STARTED, "shop"),
+    ],
+)
+def test_lock_that_has_lapsed_is_taken_again_and_the_host_is_checked_again(now, second, said):
+    seen = at(["redis-2"], topology_info=[topology(), now], wait_for_servers=[UNLOCKED, second])
+    visit = Visit(seen, ("check", "watch"))
+    assert (visit.stopped["stage"], said in visit.stopped["msg"]) == ("watch" if said else "", True)
