@@ -171,20 +171,16 @@ def test_rolling_role_names_every_step_and_no_other():
 @pytest.mark.parametrize(
     ("script", "kind", "others"),
     [
-        ("look", look.Facts, set()),
         ("restart", restart.Standing, set()),
-        ("why", why.Seen, {"server"}),
         ("pending_edits", pending_edits.Files, {"written"}),
     ],
 )
 def test_each_word_that_a_script_prints_has_a_field(script, kind, others):
     text = next(ROLES.glob(f"*/files/redis_ha_{script}.sh")).read_text()
-    assert set(re.findall(r"""(?:echo "|print "|printf ')([a-z_]+)[ "]""", text)) == {
-        *kind.__annotations__,
-        *others,
-    } - {"elsewhere"}
+    assert set(re.findall(r"""(?:echo "|print "|printf ')([a-z_]+)[ "]""", text)) == {*kind.__annotations__, *others}
 
 
-def test_script_for_containers_prints_a_word_for_each_field():
-    words = set(re.findall(r"[a-z_]+", (ROLES / "rolling/files/redis_ha_containers.sh").read_text()))
-    assert words >= {*containers.Container.__annotations__, "elsewhere"} - {"guest"}
+@pytest.mark.parametrize("kind", [look.Facts, containers.Container, why.Seen])
+def test_module_that_asks_a_host_names_each_field_of_its_answer(kind):
+    source = "".join(path.read_text() for path in (ROLES.parent / "plugins/module_utils/_host").glob("*.py"))
+    assert set(re.findall(r'"([a-z_]+)"', source)) >= set(kind.__annotations__) - {"guest"}

@@ -53,11 +53,8 @@ SCRIPTS = (
     ".ci/run",
     "molecule/failover/files/state.sh",
     "molecule/site/files/service.sh",
-    "roles/rolling/files/redis_ha_containers.sh",
-    "roles/rolling/files/redis_ha_look.sh",
     "roles/window/files/redis_ha_pending_edits.sh",
     "roles/rolling/files/redis_ha_restart.sh",
-    "roles/rolling/files/redis_ha_why.sh",
     "tests/lab/hosts/additions.sh",
     "tests/lab/hosts/host.sh",
     "tests/lab/hosts/image.sh",
@@ -78,7 +75,10 @@ LINTERS: Mapping[str, Sequence[Step]] = {
         Program("python tests/tools/docs_site.py"),
     ],
     # Managed hosts may have Python 3.9, so the plugins use nothing newer.
-    "floor": [Program("vermin --target=3.9- --violations --no-tips plugins")],
+    "floor": [
+        Program("vermin --target=3.9- --violations --no-tips plugins"),
+        Program("vermin --target=3.6- --violations --no-tips plugins/modules/ask_host.py plugins/module_utils/_host"),
+    ],
     "changelog": [Program("antsibull-changelog lint")],
     "licences": [Program("python tests/tools/licences.py")],
     "artifact": [Program("python tests/tools/artifact.py")],

@@ -30,13 +30,12 @@ from .._guard.main import Asked, GuardError, admit
 from .._guard.names import NO_CONTACT
 from .._guard.resolver import OptionError
 from .._guard.variables import Variables
-from .._records.parser import parse, parse_lines
+from .._records.parser import parse
 from .._roles import task_files
 from .._roles.rolling import packages, why
 from .._roles.rolling.containers import in_words, is_container
 from .._roles.rolling.look import (
     DEFAULT_SERVICES,
-    Facts,
     Fault,
     Look,
     needs_reload,
@@ -49,13 +48,14 @@ from .._roles.rolling.restart import Restart, restart_unit
 from .._roles.window import failure_of
 from .window import WindowAction
 
+_ASK_HOST = "redis_ha.sentinel.ask_host"
 _LOOK_AGAIN_S = 5.0
 _HOOKS = ("before_tasks", "maintenance_tasks", "after_tasks", "failure_tasks")
 _LISTS_BY_MAINTENANCE = {"restart": ["services"], "upgrade": ["services", "packages"]}
 
 
 class OwnHostAction(WindowAction):
-    """Runs the scripts of the role rolling on the host of the task."""
+    """Asks the host of the task, and upgrades and restarts its servers."""
 
     @functools.cached_property
     def _own(self) -> Variables:
@@ -72,7 +72,7 @@ class OwnHostAction(WindowAction):
         answer = self._ask_host(settings, parse(Look, {}))
         # The role needs these two to reach the host's redis.conf from the play of another host.
         login = {"address": self._play_context.remote_addr}
-        login |= {} if answer.get("fault") else {"has_tty": parse_lines(Facts, answer["stdout"]).tty}
+        login |= {"has_tty": answer["facts"]["tty"]} if answer["has_answered"] else {}
         return {
             **settings,
             **answer,
@@ -109,7 +109,7 @@ class OwnHostAction(WindowAction):
                 # dnf has the causes apart from its message.
                 return {**result, "msg": ". ".join(map(str, [result.get("msg"), *result.get("failures", ())]))}
             if result.get("changed") and look.facts.systemd:
-                self._run_script("redis_ha_restart.sh", ["reload"])
+                self._run_script("reload")
             is_changed = is_changed or bool(result.get("changed"))
             # Any of them may have the fix: a distribution offers it in another repository than the installed version.
             if names and skipped_repositories and not is_changed:
@@ -129,7 +129,7 @@ class OwnHostAction(WindowAction):
         new = restarted_since(before, look)
         services = [it for it in services_now(self._planned, look) if it not in new or it in look.facts.outdated]
         if needs_reload(look, services):
-            self._run_script("redis_ha_restart.sh", ["reload"])
+            self._run_script("reload")
         units = sorted(set(look.facts.within.values()))
         for name in services:
             self.terminal.show(f"{host}: restarts {in_words(name)}")
@@ -162,12 +162,11 @@ class OwnHostAction(WindowAction):
         return asdict(found)
 
     def _why(self, down_since_s: float) -> why.Why:
-        look, stdout = self._planned, ""
+        look, answer = self._planned, {}
         # A host that the plan could not log in to is left alone.
-        if down_since_s and look.stdout:
-            answer = self._run_script("redis_ha_why.sh", why.arguments(look, time.time() - down_since_s))
-            stdout = answer.get("stdout", "")
-        found = why.read_why(look, stdout, str(self.start["began_s"]))
+        if down_since_s and look.has_answered:
+            answer = self._run_on_host(_ASK_HOST, {"why": why.question(look, time.time() - down_since_s)}, "seen")
+        found = why.read_why(look, answer.get("seen", ()), str(self.start["began_s"]))
         return replace(found, causes=tuple(self.mask(list(found.causes))))
 
     @property
@@ -198,7 +197,7 @@ class OwnHostAction(WindowAction):
 
         def run(target: str, pid: str, *actions: str) -> str:
             def call(action: str) -> str:
-                answer = self._run_script("redis_ha_restart.sh", [action, target, pid, *awaited])
+                answer = self._run_script(action, target, pid, *awaited)
                 return str(answer.get("stdout", f"failed {' '.join(str(answer.get('msg')).split())}"))
 
             limit_s = self.options["timeout"]
@@ -209,11 +208,12 @@ class OwnHostAction(WindowAction):
             cause = run(container.container, container.server_pid, "stop", "stopping")
             cause = cause or run(name, main if container.owner else container.pid, "start", "wait")
             # systemd stops a unit that is bound to one whose process has ended.
-            if container.dependent and cause:
-                command = f"systemctl start {' '.join(container.dependent)}"
+            dependent = look.facts.dependent.get(container.owner, ())
+            if dependent and cause:
+                command = f"systemctl start {' '.join(dependent)}"
                 return f"{cause.rstrip('. ')}. Units that depend on it may have stopped too. Once it runs again, run: {command}"
-            if container.dependent:
-                self._run_script("redis_ha_restart.sh", ["revive", *container.dependent])
+            if dependent:
+                self._run_script("revive", *dependent)
             return cause
         return run(name, main, "start" if is_container(name) else "restart", "wait")
 
@@ -248,7 +248,8 @@ class OwnHostAction(WindowAction):
     def _ask_host(self, settings: Mapping[str, Any], planned: Look) -> dict[str, Any]:
         servers = dict(self.value_of("__rolling_servers"))
         asked = questions(parse(Look, {**settings, **servers}), planned)
-        return {**servers, **self._run_script("redis_ha_look.sh", asked)}
+        answer = self._run_on_host(_ASK_HOST, {"look": asked}, "facts")
+        return {**servers, **answer, "has_answered": "facts" in answer}
 
     def _lists(self, maintenance: str) -> dict[str, Any]:
         """Return the services and packages of a maintenance. Raise :class:`OptionError` if a template fails."""
@@ -276,19 +277,22 @@ class OwnHostAction(WindowAction):
                 found["refusals" if maintenance == "restart" else "doubts"].append(f"{error}.")
         return {**found, "maintenance": maintenance, "has_before_tasks": has_before_tasks}
 
-    def _run_script(self, name: str, arguments: Sequence[str]) -> dict[str, Any]:
-        """Run a script of the role through a module, which needs the same login and Python as the maintenance does.
-
-        Return its ``stdout``. Or return the kind of ``fault``, and Ansible's message as ``msg``.
-        """
-        parts = ["redis_ha_containers.sh", name] if name == "redis_ha_look.sh" else [name]
-        script = "".join((COLLECTION / "roles/rolling/files" / part).read_text("utf-8") for part in parts)
+    def _run_script(self, *arguments: str) -> dict[str, Any]:
+        """Run redis_ha_restart.sh, and return its ``stdout`` or the fault."""
+        script = (COLLECTION / "roles/rolling/files/redis_ha_restart.sh").read_text("utf-8")
         options = {"argv": ["/bin/sh", "-s", "--", *arguments], "stdin": script}
+        return self._run_on_host("ansible.legacy.command", options, "stdout")
+
+    def _run_on_host(self, module: str, options: Result, key: str) -> dict[str, Any]:
+        """Run a module, which needs the same login and Python as the maintenance does.
+
+        Return the ``key`` of its result. Or return the kind of ``fault``, and Ansible's message as ``msg``.
+        """
         try:
-            result = self._execute_module("ansible.legacy.command", options, task_vars=self.variables)
-            if "cmd" in result:
-                # Not the facts: they name the Python that was discovered, which the user's tasks may replace.
-                return {key: result[key] for key in ("stdout", "warnings") if key in result}
+            result = self._execute_module(module, options, task_vars=self.variables)
+            if key in result:
+                # Not ansible_facts: they name the Python that was discovered, which the user's tasks may replace.
+                return {name: result[name] for name in (key, "warnings") if name in result}
             # Input keeps SSH from asking for a terminal.
             plain = self._low_level_execute_command("/bin/sh", in_data=b"exit 0\n")
         except AnsibleError as error:

@@ -32,6 +32,7 @@ from .checks import waived_for_a_move
 from .drill_units import hits_another_server, unit_of, wrong_units
 from .history import read_history
 from .rolling.blocked_replicas import read_blockers
+from .rolling.look import Facts
 
 
 @dataclass(frozen=True)
@@ -42,7 +43,7 @@ class DrillRun:
         hosts: Inventory host -> its addresses.
         selected: The hosts of ``--limit``; none without a limit.
         history: The text of the history file.
-        trial: The result of redis_ha_look.sh on the master's host, if it was asked :attr:`questions`.
+        trial: The result of the module ask_host on the master's host, if it was asked :attr:`questions`.
         other_steps: The results of the tasks that start watch_failover, wait for that module, and clean up.
         back: The switchover that moved the master back.
         cause: The result of the task that failed.
@@ -91,11 +92,14 @@ class DrillRun:
         return next((node.process_id for node in self.precheck.snapshot.nodes if node.address == self.old_master), 0)
 
     @property
-    def questions(self) -> list[str]:
-        """Return the arguments of redis_ha_look.sh. A real run has none, unless a command names a unit."""
-        units = dict.fromkeys(filter(None, map(unit_of, (self.stop_command, self.start_command))))
-        services = [word for unit in units for word in ("service", unit)]
-        return ["servers", str(self.master_pid), *services] if units or self.check_mode else []
+    def questions(self) -> dict[str, list[str]]:
+        """Return the option ``look`` of the module ask_host. A real run asks nothing, unless a command names a unit."""
+        units = list(dict.fromkeys(filter(None, map(unit_of, (self.stop_command, self.start_command)))))
+        return {"pids": [str(self.master_pid)], "services": units} if units or self.check_mode else {}
+
+    @property
+    def facts(self) -> Facts:
+        return parse(Facts, self.trial.raw.get("facts"))
 
 
 def refusal(run: DrillRun) -> str:
@@ -160,7 +164,7 @@ def _successor_refusal(run: DrillRun) -> str:
 
 
 def _other_server_refusal(run: DrillRun) -> str:
-    if not hits_another_server((run.stop_command, run.start_command), run.master_pid, run.trial.raw.get("stdout", "")):
+    if not hits_another_server((run.stop_command, run.start_command), run.master_pid, run.facts):
         return ""
     return f"The drill would disrupt the wrong server. Nothing was done. {_wrong_units(run)}"
 
@@ -210,7 +214,7 @@ def plan_lines(run: DrillRun) -> list[str]:
         "loss      writes that the master has not replicated when it stops, "
         "and writes that still reach it after its restart"
     )
-    if run.trial and not run.trial.unreachable and run.trial.raw.get("rc") != 0:
+    if run.trial and not run.trial.unreachable and "facts" not in run.trial.raw:
         lines.append(
             f"warning   a harmless command fails on {run.host_to_stop} ({clean(_error_output(run.trial))}). "
             "Check become and Python there."
@@ -225,10 +229,10 @@ def plan_lines(run: DrillRun) -> list[str]:
 
 
 def _wrong_units(run: DrillRun) -> str:
-    if run.trial.raw.get("rc") != 0:
+    if "facts" not in run.trial.raw:
         return ""
     commands = {"drill_stop_command": run.stop_command, "drill_start_command": run.start_command}
-    return wrong_units(commands, run.master_pid, run.host_to_stop, run.trial.raw.get("stdout", ""))
+    return wrong_units(commands, run.master_pid, run.host_to_stop, run.facts)
 
 
 def step_failure(run: DrillRun) -> str:

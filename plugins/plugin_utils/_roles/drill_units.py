@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether a drill's systemctl commands reach the master's process, judging by what redis_ha_look.sh has printed.
+"""Whether a drill's systemctl commands reach the master's process, judging by what the module ask_host has shown.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -11,7 +11,6 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 
-from .._records.parser import parse_lines
 from .rolling.look import Facts
 
 
@@ -21,9 +20,8 @@ def unit_of(command: str) -> str:
     return found[1] if found else ""
 
 
-def wrong_units(commands: Mapping[str, str], pid: int, host: str, stdout: str) -> str:
+def wrong_units(commands: Mapping[str, str], pid: int, host: str, facts: Facts) -> str:
     """Return which of the commands, given by their variables, miss the master, and what to set; empty if none does."""
-    facts = parse_lines(Facts, stdout)
     judged = {name: it for name, it in commands.items() if not _may_start_a_helper(it, commands.values(), facts)}
     causes = {name: why for name, command in judged.items() if (why := _why_it_misses(command, pid, facts))}
     if not causes:
@@ -57,8 +55,7 @@ def _why_it_misses(command: str, pid: int, facts: Facts) -> str:
     return f"the unit {unit} does not run the master" if within and command.startswith("systemctl kill") else ""
 
 
-def hits_another_server(commands: Iterable[str], pid: int, stdout: str) -> bool:
+def hits_another_server(commands: Iterable[str], pid: int, facts: Facts) -> bool:
     """Return whether a command would stop or signal a unit that runs another server, and not the master."""
-    facts = parse_lines(Facts, stdout)
     units = (unit_of(command) for command in commands if not command.startswith("systemctl start"))
     return bool(pid) and any(it in facts.other and facts.unit.get(it) != facts.within.get(str(pid)) for it in units)

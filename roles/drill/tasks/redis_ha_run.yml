@@ -44,9 +44,8 @@
 
     # It tests the login, and finds the unit in which the master runs.
     - name: Try a harmless command on the master's host
-      ansible.builtin.command:
-        argv: "{{ ['/bin/sh', '-s', '--'] + __drill_flow.questions }}"
-        stdin: "{{ lookup('ansible.builtin.file', role_path ~ '/../rolling/files/redis_ha_look.sh') }}"
+      redis_ha.sentinel.ask_host:
+        look: "{{ __drill_flow.questions }}"
       delegate_to: "{{ __drill_flow.host }}"
       become: "{{ __drill_options.become }}"
       check_mode: false

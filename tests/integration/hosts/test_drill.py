@@ -38,7 +38,7 @@ def test_drill_times_each_sentinel_failover_phase_and_fails_back(workspace):
 
         assert run.succeeded, run.stdout
         assert not plan_warnings(run)
-        assert run.result("Try a harmless command")["rc"] == 0
+        assert run.result("Try a harmless command")["facts"]["systemd"]
         assert site.master() is site.a
         site.wait_until_healthy()
         assert site.processes()["redis-a", 6379].started_s == before["redis-a", 6379].started_s

@@ -1,34 +1,35 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The script that reads a server's log shows its errors since the restart, and none of the secrets that it has repeated."""
+"""The module that reads a server's log shows its errors since the restart, and none of the secrets that it has repeated."""
 
 from __future__ import annotations
 
-import os
 import subprocess
 import time
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._host import logs
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.machine import Machine
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.why import why
 
-from lab.checkout import CHECKOUT
 from lab.servers.binaries import find_server, server_environment, specs_to_test
 
 pytestmark = pytest.mark.ci
-SCRIPT = CHECKOUT / "roles/rolling/files/redis_ha_why.sh"
 SECRET, HASH = "repl-s3cret", "ab12" * 16
 
 
+def run_command(words, **_options):
+    done = subprocess.run(words, capture_output=True, check=False)
+    return done.returncode, done.stdout, done.stderr
+
+
 def said(folder, journal=""):
-    """Run the script on redis.conf in a folder. A stand-in for journalctl prints `journal`."""
-    (folder / "journal").write_text(journal)
-    for name, text in {"journalctl": f"cat {folder}/journal", "systemctl": "exit 1"}.items():
-        (folder / name).write_text(f"#!/bin/sh\n{text}\n")
-        (folder / name).chmod(0o755)
-    environment = {**os.environ, "PATH": f"{folder}:{os.environ['PATH']}"}
-    words = ["/bin/sh", SCRIPT, "60", "1", "store", folder / "redis.conf"]
-    output = subprocess.run(words, capture_output=True, text=True, check=True, env=environment).stdout
-    return [line.removeprefix("said ") for line in output.splitlines() if line.startswith("said ")]
+    """Return what is shown of these lines of a journal, or else of the log file of redis.conf in a folder."""
+    server = {"port": "1", "service": "", "file": str(folder / "redis.conf")}
+    if journal:
+        return logs.to_show(logs.relevant(journal.splitlines()))
+    return why(Machine(run_command), 60, [server])[0]["said"]
 
 
 @pytest.mark.parametrize("spec", specs_to_test("redis-7.0"))

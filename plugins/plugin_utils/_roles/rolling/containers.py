@@ -9,32 +9,47 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import PurePosixPath
 
 from ....module_utils._model.snapshot import is_loopback
 from ..._common.host_match import host_part
-from ..._records.parser import parse_lines
 
 _WRAPPER = re.compile(r"(ba|da|a)?sh|.*\.sh|docker-entrypoi.*|tini|(docker|podman|dumb)-init|catatonit")
 """The programs that only start a server. The kernel cuts a name to 15 characters."""
 
 
 @dataclass(frozen=True)
+class Process:
+    """A server's process. ``pid`` is its PID on the host, and ``own_pid`` the one that it reports."""
+
+    pid: str
+    own_pid: str
+    ports: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class Published:
+    """A published port: ``inner`` as in ``6379/tcp``, and the host's port and address."""
+
+    inner: str
+    outer: str
+    address: str
+
+
+@dataclass(frozen=True)
 class Container:
-    """What redis_ha_containers.sh has printed about one container.
+    """What the module ask_host has shown of one container.
 
     Attributes:
         container: ``ENGINE/NAME``. That is also its name among the services, because no unit's name has a slash.
         pid: The PID on the host of its first process.
         network: ``host``, ``container:ID`` if it shares that one's network, or anything else for its own.
         alias: Its addresses and names in its networks.
-        published: ``PORT/tcp HOST_PORT HOST_ADDRESS`` for each published port.
-        mount: ``PATH|SOURCE`` for each mount.
-        server: ``PID_ON_THE_HOST OWN_PID PORT...`` for each server in it. ``other`` has its other programs.
+        mount: A path in the container -> its source on the host.
+        server: The servers in it. ``other`` has the names of its other programs.
         owner: The unit of systemd that runs it.
-        dependent: The running services that depend on that unit.
         guest: The other containers that share its network, and would lose it at its restart.
         manager: The orchestrator that runs it.
         removes: Whether the engine removes it when it stops.
@@ -46,12 +61,11 @@ class Container:
     network: str
     policy: str
     alias: tuple[str, ...]
-    published: tuple[str, ...]
-    mount: tuple[str, ...]
-    server: tuple[str, ...]
+    published: tuple[Published, ...]
+    mount: Mapping[str, str]
+    server: tuple[Process, ...]
     other: tuple[str, ...]
     owner: str
-    dependent: tuple[str, ...]
     guest: tuple[str, ...]
     manager: str
     removes: bool
@@ -59,7 +73,7 @@ class Container:
     @property
     def server_pid(self) -> str:
         """Return the PID on the host of its server."""
-        return self.server[0].partition(" ")[0]
+        return self.server[0].pid
 
     @property
     def obstacle(self) -> str:
@@ -83,7 +97,7 @@ class Container:
     def source_of(self, path: str) -> str:
         """Return where the host has a file of the container; empty if it is in no mount."""
         inner = PurePosixPath(path)
-        for place, source in sorted((it.split("|", 1) for it in self.mount), reverse=True):
+        for place, source in sorted(self.mount.items(), reverse=True):
             if path and inner.is_relative_to(place):
                 return source and str(PurePosixPath(source, inner.relative_to(place)))
         return ""
@@ -98,15 +112,14 @@ def in_words(service: str) -> str:
     return f"the container {service.partition('/')[2]}" if is_container(service) else service
 
 
-def split_look(stdout: str) -> tuple[str, list[Container]]:
-    """Return the part of a look's output that is about the host itself, and the containers."""
-    own, *parts = re.split(r"^(?=container )", stdout, flags=re.M)
-    found = {it.id: it for it in (parse_lines(Container, part) for part in parts)}
+def with_shared_networks(containers: Sequence[Container]) -> list[Container]:
+    """Return the containers with their guests, and each guest with the addresses and ports of the network that it uses."""
+    found = {it.id: it for it in containers}
     for key, it in found.items():
         guests = (other.container for other in found.values() if other.network == f"container:{key}")
         found[key] = replace(it, guest=() if it.network == "host" else tuple(guests))
     shared = ((it, found.get(it.network.removeprefix("container:"), it)) for it in found.values())
-    return own, [replace(it, network=net.network, alias=net.alias, published=net.published) for it, net in shared]
+    return [replace(it, network=net.network, alias=net.alias, published=net.published) for it, net in shared]
 
 
 def container_of(address: str, pid: int, containers: Sequence[Container], is_hosts_address: bool) -> Container | None:
@@ -116,16 +129,16 @@ def container_of(address: str, pid: int, containers: Sequence[Container], is_hos
     container's own.
     """
     host, port = host_part(address), address.rpartition(":")[2]
-    servers = [(it, ports) for it in containers for _pid, own, *ports in map(str.split, it.server) if own == str(pid)]
+    servers = [(it, server.ports) for it in containers for server in it.server if server.own_pid == str(pid)]
     direct = [it for it, ports in servers if port in ports and host in (*it.alias, it.container.partition("/")[2])]
     on_host = [(it, "") for it, ports in servers if port in ports and it.network == "host"]
     on_host += [
-        (it, "".join(bound))
+        (it, published.address)
         for it, ports in servers
-        for inner, outer, *bound in map(str.split, it.published)
-        if outer == port and inner.removesuffix("/tcp") in ports
+        for published in it.published
+        if published.outer == port and published.inner.removesuffix("/tcp") in ports
     ]
     exact = [it for it, bound in on_host if bound == host]
     reachable = [it for it, bound in on_host if not (bound and is_loopback(bound))]
-    found = set(direct or (exact or reachable) * is_hosts_address)
-    return found.pop() if len(found) == 1 else None
+    found = {it.id: it for it in direct or (exact or reachable) * is_hosts_address}
+    return found.popitem()[1] if len(found) == 1 else None

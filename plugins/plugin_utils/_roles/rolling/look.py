@@ -15,8 +15,8 @@ from dataclasses import dataclass, replace
 
 from ....module_utils._model.text_enum import TextEnum
 from ..._common.host_match import host_part
-from ..._records.parser import Message, Names, parse_lines
-from .containers import Container, container_of, is_container, split_look
+from ..._records.parser import Message, Names
+from .containers import Container, container_of, is_container, with_shared_networks
 
 NODE_SERVICE, SENTINEL_SERVICE = DEFAULT_SERVICES = ("redis-server", "redis-sentinel")
 USUAL_SERVICES = ("redis-server", "redis", "valkey-server", "valkey", "redis-sentinel", "valkey-sentinel")
@@ -24,11 +24,12 @@ USUAL_SERVICES = ("redis-server", "redis", "valkey-server", "valkey", "redis-sen
 
 @dataclass(frozen=True)
 class Facts:
-    """What redis_ha_look.sh has printed. It is all empty if the script could not run.
+    """What the module ask_host has shown of a host. It is all empty if the module could not run.
 
     Attributes:
         user: The user who ran it, unless that is root.
         service: The services that exist. ``unit`` has the real name of each, and ``main`` the PID of its main process.
+        dependent: A service -> the active services that systemd stops or restarts together with it.
         disabled: A service that nothing starts at boot -> the state of its unit file, such as ``static``.
         changed: The services whose unit files have changed since systemd read them.
         by_hand: The PIDs of the servers that run in no unit, although the host has systemd.
@@ -40,6 +41,8 @@ class Facts:
         owner: The PID of a server -> the package of its program. ``own_package`` has all of the same source.
         installed: A package -> its version. ``available`` has the newer one in the host's lists, if there is one.
         no_package: The packages that are not installed. ``unlisted`` has those that apt does not know either.
+        container: The containers that run. They are asked for only if a server is no process of the host itself.
+        unanswered: The questions that have failed, each with its cause.
     """
 
     address: tuple[str, ...]
@@ -50,6 +53,7 @@ class Facts:
     unit: Mapping[str, str]
     main: Mapping[str, str]
     stopped: tuple[str, ...]
+    dependent: Mapping[str, tuple[str, ...]]
     disabled: Mapping[str, str]
     changed: tuple[str, ...]
     by_hand: tuple[str, ...]
@@ -67,6 +71,8 @@ class Facts:
     held: tuple[str, ...]
     no_package: tuple[str, ...]
     unlisted: tuple[str, ...]
+    container: tuple[Container, ...]
+    unanswered: tuple[str, ...]
 
 
 class Fault(TextEnum):
@@ -113,8 +119,8 @@ class Look:
         is_job: Whether AWX runs the playbook.
         refusals: Cause and remedy for each variable and task file on which the run is sure to fail.
         doubts: Those for their other faults.
-        stdout: What redis_ha_look.sh has printed.
-        fault: Why it could not run. ``msg`` has Ansible's message, also if the task has failed in another way.
+        has_answered: Whether the host has shown its ``facts``.
+        fault: Why it has not. ``msg`` has Ansible's message, also if the task has failed in another way.
     """
 
     maintenance: str
@@ -130,7 +136,8 @@ class Look:
     is_job: bool
     refusals: tuple[str, ...]
     doubts: tuple[str, ...]
-    stdout: str
+    has_answered: bool
+    facts: Facts
     fault: str
     msg: Message
 
@@ -145,13 +152,9 @@ class Look:
         return self.maintenance in ("reboot", "upgrade") or bool(self.restarts)
 
     @functools.cached_property
-    def facts(self) -> Facts:
-        return parse_lines(Facts, split_look(self.stdout)[0])
-
-    @functools.cached_property
     def containers(self) -> dict[Server, Container]:
         """Return the container of each server that is known to run in one."""
-        found, facts = split_look(self.stdout)[1], self.facts
+        found, facts = with_shared_networks(self.facts.container), self.facts
         # Behind NAT or a name, the address may be that of a server which no engine has shown.
         matches = {
             it: container_of(it.address, it.pid, found, host_part(it.address) in facts.address or not facts.elsewhere)
@@ -214,22 +217,21 @@ class Look:
         return self.unit_of(name) if may_run_it and not self.runs_foreign_server(name) else ""
 
 
-def questions(look: Look, planned: Look) -> list[str]:
-    """Return the arguments of redis_ha_look.sh that ask a host for what its maintenance needs.
+def questions(look: Look, planned: Look) -> dict[str, list[str]]:
+    """Return the option ``look`` of the module ask_host, which asks a host for what its maintenance needs.
 
     The servers may have restarted since the look of the plan, so the host is also asked for what that has found.
     """
     units = filter(None, [*(server.unit for server in look.servers), *services_to_restart(planned)])
     upgraded = look.servers if look.maintenance == "upgrade" else ()
-    asked = {
-        "servers": [" ".join(str(server.pid) for server in look.servers if server.pid)],
-        "service": dict.fromkeys([*look.restarts, *units, *USUAL_SERVICES]),
-        "program": [str(server.pid) for server in upgraded if server.pid],
-        "owner": dict.fromkeys(filter(None, map(planned.package_of, upgraded))),
+    return {
+        "pids": [str(server.pid) for server in look.servers if server.pid],
+        "services": list(dict.fromkeys([*look.restarts, *units, *USUAL_SERVICES])),
+        "programs": [str(server.pid) for server in upgraded if server.pid],
+        "owners": list(dict.fromkeys(filter(None, map(planned.package_of, upgraded)))),
         # A package may also be given by a version, a pattern or a file.
-        "package": [it for it in look.packages if re.fullmatch(r"[a-z0-9+-]+", it)],
+        "packages": [it for it in look.packages if re.fullmatch(r"[a-z0-9+-]+", it)],
     }
-    return [word for kind, names in asked.items() for name in names for word in (kind, name)]
 
 
 def services_to_restart(look: Look) -> list[str]:
@@ -251,7 +253,7 @@ def services_to_restart(look: Look) -> list[str]:
 def services_now(planned: Look, look: Look) -> list[str]:
     """Return the services to restart, from the look of the plan and from one just before the restart."""
     # Since the plan, the user's tasks may have stopped a server, and Sentinel may be running a script in its unit.
-    shown = services_to_restart(planned) if planned.stdout and look.has_default_services else []
+    shown = services_to_restart(planned) if planned.has_answered and look.has_default_services else []
     services = list(dict.fromkeys([*shown, *services_to_restart(look)]))
     # The packages would have restarted these, if the upgrade had let them.
     replaced = set(look.facts.replaced).intersection(USUAL_SERVICES) - set(planned.facts.replaced)
@@ -268,7 +270,9 @@ def needs_reload(look: Look, services: Iterable[str]) -> bool:
 def restarted_since(before: Look, look: Look) -> list[str]:
     """Return the services whose server a package or needrestart has restarted between two looks."""
     return [
-        name for name in look.facts.server if before.stdout and before.facts.main.get(name) != look.facts.main.get(name)
+        name
+        for name in look.facts.server
+        if before.has_answered and before.facts.main.get(name) != look.facts.main.get(name)
     ]
 
 

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Why a server has not come back after its maintenance, from what redis_ha_why.sh has seen on its host.
+"""Why a server has not come back after its maintenance, from what the module ask_host has seen on its host.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -9,10 +9,12 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass
+from typing import Any
 
 from ..._common.text import clean, inert
-from ..._records.parser import parse_lines
+from ..._records.parser import parse
 from .containers import in_words
 from .look import Look, Server
 
@@ -21,7 +23,7 @@ _TIMEOUT = " If it needs longer to load its data, raise TimeoutStartSec in that 
 
 @dataclass(frozen=True)
 class Seen:
-    """What the script has printed about one server.
+    """What the host has shown of one server.
 
     Attributes:
         state: The state of its unit, such as ``active/running``; empty if it has none.
@@ -70,16 +72,15 @@ class Why:
     is_starting: bool
 
 
-def arguments(look: Look, age_s: float) -> list[str]:
-    """Return the script's arguments for the servers of a host, whose maintenance began ``age_s`` ago."""
-    servers = ((it.port, look.service_of(it), look.file_of(it)) for it in look.servers)
-    return [str(int(age_s) + 1), *(word for words in servers for word in words)]
+def question(look: Look, age_s: float) -> dict[str, Any]:
+    """Return the option ``why`` of the module ask_host for a host whose maintenance began ``age_s`` ago."""
+    servers = [{"port": it.port, "service": look.service_of(it), "file": look.file_of(it)} for it in look.servers]
+    return {"age_s": int(age_s) + 1, "servers": servers}
 
 
-def read_why(look: Look, stdout: str, run_began_s: str) -> Why:
-    """Read the script's output."""
-    parts = re.split(r"^server .*$", stdout, flags=re.M)[1:]
-    seen = {server: parse_lines(Seen, part) for server, part in zip(look.servers, parts)}
+def read_why(look: Look, answers: Sequence[object], run_began_s: str) -> Why:
+    """Read the module's answer, which has an entry for each server."""
+    seen = {server: parse(Seen, answer) for server, answer in zip(look.servers, answers)}
     return Why(
         run_began_s,
         causes=tuple(

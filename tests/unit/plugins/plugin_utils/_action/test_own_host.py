@@ -12,11 +12,12 @@ import pytest
 from ansible.errors import AnsibleConnectionFailure
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._input.secrets import Mask
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action import own_host
+from unit.plugins.plugin_utils._roles.shorthand import answered, seen
 from unit.plugins.plugin_utils._roles.test_rolling_containers import ON_HOST, PID_1, host
 from unit.plugins.plugin_utils._roles.test_rolling_packages import OWNED
 from unit.plugins.plugin_utils._roles.test_rolling_readiness import NODE, has, look_at, units
 
-STORE = units("store", more=f"{OWNED}main store 11\ninstalled store 1\n")["stdout"]
+STORE = units("store", more=f"{OWNED}main store 11\ninstalled store 1\n")["lines"]
 RENEWED = STORE.replace("main store 11", "main store 12").replace("installed store 1", "installed store 2")
 
 SKIPPED = {"stderr": "Ignoring repositories: a, b"}
@@ -26,7 +27,7 @@ class Host(own_host.OwnHostAction):
     """Answers each look with the next of `looks`, and notes all else that is sent."""
 
     def __init__(self, maintenance, *looks, own=None, manager="apt", results=None, **given):
-        planned = look_at(NODE, {"maintenance": maintenance, **(own or {})}, {"stdout": looks[0]})
+        planned = look_at(NODE, {"maintenance": maintenance, **(own or {})}, answered(looks[0]) if looks[0] else {})
         self.looks, self.results, self.sent, self.lines = (
             itertools.chain(looks, itertools.repeat(looks[-1])),
             results or {},
@@ -50,13 +51,13 @@ class Host(own_host.OwnHostAction):
         return self.results.get("action", {"changed": True})
 
     def _execute_module(self, name, options, task_vars):
+        if name.endswith("ask_host"):
+            if isinstance(answer := next(self.looks), Exception):
+                raise answer
+            return {"seen": [seen(answer)]} if "why" in options else answered(answer)
         if "stdin" not in options:
             self.sent.append(" ".join(options.get("argv", ["apt update"])[-2:]))
             return self.results.get("refresh", {})
-        if "ask_servers()" in options["stdin"] or "without_secrets()" in options["stdin"]:
-            if isinstance(answer := next(self.looks), Exception):
-                raise answer
-            return {"cmd": [], "stdout": answer}
         self.sent.append(" ".join(options["argv"][3:6]).strip())
         return {"cmd": [], "stdout": self.results.get(options["argv"][3], "done")}
 
@@ -66,14 +67,14 @@ class Host(own_host.OwnHostAction):
     [
         ([STORE], {}, ["restart store 11"]),
         ([STORE + "changed store"], {}, ["reload", "restart store 11"]),
-        ([has("redis-server", manager="")["stdout"]], {}, ["service redis-server"]),
-        ([host(f"pid 499\n{ON_HOST}")["stdout"]], PID_1, ["stop docker/a 500", "start docker/a 499"]),
+        ([has("redis-server", manager="")["lines"]], {}, ["service redis-server"]),
+        ([host(f"pid 499\n{ON_HOST}")["lines"]], PID_1, ["stop docker/a 500", "start docker/a 499"]),
         (
-            [host(f"{ON_HOST}\nowner store\ndependent app", facts="main store 498\n")["stdout"]],
+            [host(f"{ON_HOST}\nowner store", facts="main store 498\ndependent store app\n")["lines"]],
             PID_1,
             ["stop docker/a 500", "start store 498", "revive app"],
         ),
-        ([host()["stdout"]], {"server": {"pid": 0, "unit": "docker/a"}}, ["start docker/a"]),
+        ([host()["lines"]], {"server": {"pid": 0, "unit": "docker/a"}}, ["start docker/a"]),
     ],
     ids=["a unit", "an edited unit", "an init script", "a container", "a Quadlet", "a stopped container"],
 )
@@ -83,12 +84,12 @@ def test_restart(looks, own, sent):
 
 
 def test_container_whose_server_cannot_be_stopped_is_not_started():
-    action = Host("restart", host(ON_HOST)["stdout"], own=PID_1, results={"stop": "failed not permitted"})
+    action = Host("restart", host(ON_HOST)["lines"], own=PID_1, results={"stop": "failed not permitted"})
     assert (action.restart()["msg"], len(action.sent)) == ("the container a could not be restarted: not permitted", 1)
 
 
 def test_quadlet_that_does_not_start_names_the_units_that_stop_with_it():
-    look = host(f"{ON_HOST}\nowner store\ndependent app", facts="main store 498\n")["stdout"]
+    look = host(f"{ON_HOST}\nowner store", facts="main store 498\ndependent store app\n")["lines"]
     action = Host("restart", look, own=PID_1, results={"start": "failed no such image"})
     assert action.restart()["msg"].endswith("may have stopped too. Once it runs again, run: systemctl start app")
     assert "revive app" not in action.sent
@@ -117,7 +118,7 @@ def test_upgrade_installs_the_servers_packages_first_and_restarts_only_what_need
     ("look", "results", "failure"),
     [
         (STORE, {}, ""),
-        (units("store")["stdout"], {}, "no package of dpkg or RPM"),
+        (units("store")["lines"], {}, "no package of dpkg or RPM"),
         (STORE, {"refresh": {"failed": True, "msg": "404"}}, "404"),
         (STORE, {"action": {"failed": True, "msg": "Failed", "failures": ["excluded"]}}, "Failed. excluded"),
         (STORE, {"refresh": SKIPPED, "action": {}}, "Nothing was installed, and dnf"),
@@ -153,7 +154,7 @@ def test_skipped_repository_stops_an_upgrade_unless_its_first_packages_are_new(w
 def test_late_host_is_asked_until_systemd_has_decided_and_its_log_is_told_once(monkeypatch, last, is_given_up):
     monkeypatch.setattr(own_host, "_LOOK_AGAIN_S", 0.0)
     action = Host("reboot", STORE)
-    action.looks = iter(f"server 6379\n{state}\nsaid a secret" for state in ("state activating/start", "job yes", last))
+    action.looks = iter(f"{state}\nsaid a secret" for state in ("state activating/start", "job yes", last))
     found = action.await_start(1.0)
     assert (bool(found["given_up"]), len(action.lines), "secret" in str([found, action.lines])) == (
         is_given_up,
@@ -169,7 +170,7 @@ def test_host_is_asked_why_only_while_its_servers_are_away_and_if_the_plan_could
     planned, down_since_s, is_asked
 ):
     action = Host("own.yml", planned)
-    action.looks = iter(["server 6379\nstate failed/failed"])
+    action.looks = iter(["state failed/failed"])
     assert bool(action.explain(down_since_s)["causes"]) == is_asked
 
 

@@ -26,6 +26,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.drill imp
     plan_lines,
     refusal,
 )
+from unit.plugins.plugin_utils._roles.shorthand import answered
 from unit.report_runs import SWITCHED
 
 OLD, NEW = "192.0.2.21:6379", "192.0.2.22:6379"
@@ -110,13 +111,13 @@ SET_BOTH = f"The master runs in the unit store, so set: {SET_STOP} {SET_START}"
 NO_VALUES = "Set drill_stop_command and drill_start_command to act on the master alone, which reports the PID 70."
 
 
-def looked(stdout: str, pid: int | None = 70, **more: Any) -> dict[str, Any]:
+def looked(facts: str, pid: int | None = 70, **more: Any) -> dict[str, Any]:
     nodes = [{"address": NEW, "process_id": 80}, {"address": OLD, "process_id": pid}]
     given = {
         "stop_command": f"{FREEZE} redis-server",
         "start_command": f"{THAW} redis-server",
         "precheck": {"snapshot": {"master": OLD, "nodes": nodes}},
-        "trial": {"rc": 0, "stdout": stdout},
+        "trial": answered(facts),
     }
     return flow(seen(**given | more))
 
@@ -126,7 +127,7 @@ def warnings_of(found: dict[str, Any]) -> list[str]:
 
 
 @pytest.mark.parametrize(
-    ("stdout", "cause", "remedy"),
+    ("facts", "cause", "remedy"),
     [
         (OWN_STORE, "the unit redis-server is not running", SET_BOTH),
         (f"{OWN_STORE}{DEFAULT_UNIT}stopped redis-server", "the unit redis-server is not running", SET_BOTH),
@@ -138,8 +139,8 @@ def warnings_of(found: dict[str, Any]) -> list[str]:
     ],
     ids=["no such unit", "stopped", "another server", "no server", "shared unit", "in a container", "no systemd"],
 )
-def test_plan_warns_if_the_default_commands_miss_the_master(stdout: str, cause: str, remedy: str) -> None:
-    found = looked(stdout)
+def test_plan_warns_if_the_default_commands_miss_the_master(facts: str, cause: str, remedy: str) -> None:
+    found = looked(facts)
     (warning,) = warnings_of(found)
     assert warning.endswith(f"{cause}. {remedy}")
     assert found["refusal"] == ""
@@ -157,7 +158,7 @@ def test_only_the_start_of_a_stopped_unit_passes_for_a_helper(start_command: str
 
 
 @pytest.mark.parametrize(
-    ("stdout", "more", "is_refused"),
+    ("facts", "more", "is_refused"),
     [
         (OWN_STORE, {}, True),
         ("", {}, True),
@@ -168,8 +169,8 @@ def test_only_the_start_of_a_stopped_unit_passes_for_a_helper(start_command: str
     ],
     ids=["own unit", "no unit", "a restart", "a start does no harm", "it also runs the master", "no PID"],
 )
-def test_drill_refuses_to_disrupt_another_server(stdout: str, more: dict[str, Any], is_refused: bool) -> None:
-    refusal = looked(f"{stdout}{DEFAULT_UNIT}other redis-server 9", **more)["refusal"]
+def test_drill_refuses_to_disrupt_another_server(facts: str, more: dict[str, Any], is_refused: bool) -> None:
+    refusal = looked(f"{facts}{DEFAULT_UNIT}other redis-server 9", **more)["refusal"]
     assert (bool(refusal), "redis-server runs another server than the master" in refusal) == (is_refused, is_refused)
 
 
@@ -181,7 +182,7 @@ def test_remedy_covers_both_commands_if_they_stop_and_start_an_unused_unit() -> 
 
 
 @pytest.mark.parametrize(
-    ("stdout", "more"),
+    ("facts", "more"),
     [
         (f"within 70 redis-server\n{DEFAULT_UNIT}main redis-server 70", {}),
         (f"{OWN_STORE}service redis-server\nunit redis-server store", {}),
@@ -200,8 +201,8 @@ def test_remedy_covers_both_commands_if_they_stop_and_start_an_unused_unit() -> 
     ],
     ids=["Debian", "alias", "unit of a container", "no cgroup", "no PID", "other commands", "target", "helper"],
 )
-def test_plan_is_quiet_if_the_commands_may_reach_the_master(stdout: str, more: dict[str, Any]) -> None:
-    assert warnings_of(looked(stdout, **more)) == []
+def test_plan_is_quiet_if_the_commands_may_reach_the_master(facts: str, more: dict[str, Any]) -> None:
+    assert warnings_of(looked(facts, **more)) == []
 
 
 def test_plan_corrects_only_the_command_that_misses_the_master() -> None:
@@ -218,7 +219,7 @@ def test_plan_does_not_judge_the_units_if_the_host_could_not_be_asked() -> None:
 def test_only_a_dry_run_refuses_an_unreachable_host_or_asks_it_without_a_unit(check_mode: bool) -> None:
     lost = looked("", trial={"unreachable": True, "msg": "no route"}, check_mode=check_mode)
     assert (bool(lost["refusal"]), warnings_of(lost)) == (check_mode, [])
-    assert lost["questions"] == ["servers", "70", "service", "redis-server"]
+    assert lost["questions"] == {"pids": ["70"], "services": ["redis-server"]}
     assert bool(flow(seen(check_mode=check_mode))["questions"]) is check_mode
 
 

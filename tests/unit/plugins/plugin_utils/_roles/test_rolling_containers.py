@@ -99,7 +99,7 @@ def test_sentinel_that_shares_its_nodes_network_restarts_after_it():
 
 
 def test_plan_names_the_units_that_depend_on_a_quadlet():
-    lines = planned(NODE, PID_1, host(f"{ON_HOST}\nowner store\ndependent app", facts="service store\n"))["lines"]
+    lines = planned(NODE, PID_1, host(f"{ON_HOST}\nowner store", facts="service store\ndependent store app\n"))["lines"]
     assert "restarts store; may restart the dependent units app" in str(lines)
 
 
@@ -114,9 +114,9 @@ def test_resumed_run_starts_the_container_of_a_stopped_server():
 @pytest.mark.parametrize(
     ("mounts", "words"),
     [
-        ("mount /etc|/srv/etc", "/srv/etc/a.conf 'docker/a /etc/a.conf'"),
-        ("mount /etc|/srv/etc\nmount /etc/a.conf|/srv/one.conf", "/srv/one.conf 'docker/a /etc/a.conf'"),
-        ("mount /et|/srv/et", "/etc/a.conf 1"),
+        ("mount /etc /srv/etc", "/srv/etc/a.conf 'docker/a /etc/a.conf'"),
+        ("mount /etc /srv/etc\nmount /etc/a.conf /srv/one.conf", "/srv/one.conf 'docker/a /etc/a.conf'"),
+        ("mount /et /srv/et", "/etc/a.conf 1"),
     ],
 )
 def test_edits_are_kept_in_the_source_of_the_mount(mounts, words):

@@ -16,6 +16,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.l
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.plan import plan
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.restart import restart_unit
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window
+from unit.plugins.plugin_utils._roles.shorthand import answered
 from unit.plugins.plugin_utils._roles.test_rolling import asked
 from unit.plugins.plugin_utils._roles.test_rolling_readiness import BOTH, OWN_PACKAGES, SITE, look_at, planned, units
 
@@ -38,7 +39,7 @@ HOST = units("a", "b", more=OWNED + VERSIONS + NEWER)
     ],
 )
 def test_servers_packages_are_those_that_the_host_names(named, own, others):
-    look = parse(Look, {"packages": named, "has_default_packages": named is None, "stdout": OWNED})
+    look = parse(Look, {"packages": named, "has_default_packages": named is None, **answered(OWNED)})
     assert packages.installs(look) == (own, others)
 
 
@@ -69,7 +70,7 @@ def test_resumed_run_keeps_the_old_versions_and_asks_for_the_package_of_a_stoppe
     again = planned(BOTH, OWN_PACKAGES, units("a", "b", more=OWNED + "installed store 2"), state=state)
     assert again["state"]["packages"] == {BOTH: {"store": "1", "store-tools": "1"}}
     look = parse(Look, {**OWN_PACKAGES, "servers": again["servers"][BOTH]})
-    assert "owner store-tools" in " ".join(questions(look, parse(Look, {})))
+    assert questions(look, parse(Look, {}))["owners"] == ["store-tools"]
 
 
 @pytest.mark.parametrize(("checksum", "is_repeated"), [("1", False), ("2", True), ("", False)])
@@ -96,7 +97,7 @@ def test_changed_maintenance_repeats_a_finished_host(maintenance, what, checksum
     ],
 )
 def test_host_says_at_once_what_it_has_installed(now, line):
-    assert packages.installed_line("h", {"store": "1"}, parse(Look, {"stdout": now})) == [line]
+    assert packages.installed_line("h", {"store": "1"}, parse(Look, answered(now))) == [line]
 
 
 @pytest.mark.parametrize(
@@ -119,8 +120,8 @@ def test_summary_says_what_was_installed_where_and_warns_of_different_builds(mai
 
 
 def test_only_a_new_process_counts_as_restarted():
-    before = parse(Look, {"stdout": "server a\nmain a 1\nserver b\nmain b 2"})
-    now = parse(Look, {"stdout": "server a\nmain a 1\nserver b\nmain b 3\nserver c\nmain c 4"})
+    before = parse(Look, answered("server a\nmain a 1\nserver b\nmain b 2"))
+    now = parse(Look, answered("server a\nmain a 1\nserver b\nmain b 3\nserver c\nmain c 4"))
     assert (restarted_since(before, now), restarted_since(parse(Look, {}), now)) == (["b", "c"], [])
 
 

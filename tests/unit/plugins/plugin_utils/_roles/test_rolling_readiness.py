@@ -16,6 +16,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.l
     services_to_restart,
 )
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.plan import plan
+from unit.plugins.plugin_utils._roles.shorthand import answered
 from unit.plugins.plugin_utils._roles.test_rolling import asked, master
 
 DEFAULTS = ["redis-server", "redis-sentinel"]
@@ -30,7 +31,8 @@ UPGRADE, REBOOT = {"maintenance": "upgrade", "packages": DEFAULTS}, {"maintenanc
 
 def has(*services: str, more: str = "", manager: str = "systemd yes\n") -> dict[str, Any]:
     """A host with these services. Which of them runs a server is not seen, as with containers."""
-    return {"stdout": manager + "".join(f"service {it}\n" for it in services) + more}
+    lines = manager + "".join(f"service {it}\n" for it in services) + more
+    return {**answered(lines), "lines": lines}
 
 
 def units(node: str = "", sentinel: str = "", *others: str, more: str = "") -> dict[str, Any]:

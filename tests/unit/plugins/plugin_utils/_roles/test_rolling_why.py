@@ -9,7 +9,8 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.look import Look
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.turn import StopError
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.why import arguments, read_why
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.why import question, read_why
+from unit.plugins.plugin_utils._roles import shorthand
 from unit.plugins.plugin_utils._roles.test_rolling import Visit, at
 from unit.plugins.plugin_utils._roles.test_rolling_readiness import BOTH, NODE, REBOOT, has, look_at, planned, units
 
@@ -20,7 +21,7 @@ STALLED = {"failed": True, "settled": False, "error": "servers_stalled", "msg": 
 
 
 def why(seen):
-    return read_why(LOOK, f"server 6379\n{seen}", "1")
+    return read_why(LOOK, [shorthand.seen(seen)], "1")
 
 
 @pytest.mark.parametrize(
@@ -46,8 +47,8 @@ def test_host_tells_the_cause(seen, cause, has_given_up, is_starting):
     assert (found.given_up, found.is_starting) == ((ADDRESS,) * has_given_up, is_starting)
 
 
-def test_script_gets_each_servers_port_unit_and_file():
-    assert arguments(LOOK, 2.5) == ["3", "6379", "store", "/etc/a.conf"]
+def test_host_gets_each_servers_port_unit_and_file():
+    assert question(LOOK, 2.5) == {"age_s": 3, "servers": [{"port": "6379", "service": "store", "file": "/etc/a.conf"}]}
 
 
 def late(*waits, is_silent=True):

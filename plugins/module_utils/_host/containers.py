@@ -1,0 +1,86 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What Docker and Podman show of the containers of a host.
+
+The output of ``inspect`` has the containers' passwords, so only chosen fields of it leave the host.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+import json
+import re
+from typing import Any, Dict, List, Optional
+
+from .machine import ENGINE_TIMEOUT_S, Machine
+from .processes import Processes, ports_of
+
+Inspected = Dict[str, Any]
+"""What an engine's ``inspect`` has printed about a container. The key ``container`` is added, with ``ENGINE/NAME``."""
+_MANAGER_BY_LABEL = {"com.docker.swarm.service.id": "Swarm", "io.kubernetes.pod.name": "Kubernetes"}
+_UNLISTED_BY_CGROUP = {"kubepods": "Kubernetes", "user.*libpod": "rootless Podman", "user@.*docker": "rootless Docker"}
+
+
+def inspect(machine: Machine, engine: str, *names: str) -> Optional[List[Inspected]]:
+    """Return those of the containers that exist; ``None`` if the engine has not answered."""
+    answer = machine.run(engine, "container", "inspect", "--", *names, timeout_s=ENGINE_TIMEOUT_S)
+    if answer.status and "no such" not in answer.error.lower().replace("no such file", ""):
+        machine.note_failure(f"{engine} inspect", answer)
+        return None
+    return [{**it, "container": f"{engine}/{it['Name'].lstrip('/')}"} for it in json.loads(answer.out or "[]")]
+
+
+def running_containers(machine: Machine) -> List[Inspected]:
+    found: List[Inspected] = []
+    # The package podman-docker installs Podman under both names.
+    is_one_engine = "podman" in machine.run("docker", "--version").out.lower()
+    for engine in ("podman",) if is_one_engine else ("podman", "docker"):
+        ids = machine.ask(engine, "ps", "-q", timeout_s=ENGINE_TIMEOUT_S).split()
+        found += (inspect(machine, engine, *ids) or []) if ids else []
+    return found
+
+
+def unlisted_runners(processes: Processes) -> List[str]:
+    """Return what runs those servers that no engine shows to root, judging by their control groups."""
+    found = (
+        next((name for pattern, name in _UNLISTED_BY_CGROUP.items() if re.search(pattern, it.cgroup)), "")
+        for it in processes.servers.values()
+    )
+    return sorted(set(filter(None, found)))
+
+
+def aliases(container: Inspected) -> List[str]:
+    """Return the addresses and names that a container has in its networks."""
+    found = [container["Config"].get("Hostname")]
+    for network in (container["NetworkSettings"].get("Networks") or {}).values():
+        found += [network.get("IPAddress"), network.get("GlobalIPv6Address"), *(network.get("Aliases") or ())]
+    return [it for it in found if it]
+
+
+def describe(machine: Machine, processes: Processes, container: Inspected) -> Dict[str, Any]:
+    """Return the fields of the controller's ``Container``, apart from those about units."""
+    host_config, labels = container["HostConfig"], container["Config"].get("Labels") or {}
+    # That leaves out health checks, which do not descend from the first process.
+    inside = processes.below(str(container["State"]["Pid"]))
+    servers = [it for it in inside if it.pid in processes.servers]
+    return {
+        "container": container["container"],
+        "id": container["Id"],
+        "pid": str(container["State"]["Pid"]),
+        "network": host_config.get("NetworkMode"),
+        "policy": (host_config.get("RestartPolicy") or {}).get("Name"),
+        "removes": host_config.get("AutoRemove"),
+        "alias": aliases(container),
+        "published": [
+            {"inner": inner, "outer": it.get("HostPort"), "address": it.get("HostIp")}
+            for inner, bindings in (container["NetworkSettings"].get("Ports") or {}).items()
+            for it in bindings or ()
+        ],
+        "mount": {
+            it["Destination"]: it.get("Source") and machine.real_path(it["Source"])
+            for it in container.get("Mounts") or ()
+        },
+        "manager": next((name for label, name in _MANAGER_BY_LABEL.items() if label in labels), ""),
+        "server": [{"pid": it.pid, "own_pid": it.own_pid, "ports": ports_of(machine, it)} for it in servers],
+        "other": [it.name for it in inside if it not in servers],
+    }

@@ -1,0 +1,143 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a host has of the things that its maintenance needs. The controller's ``Facts`` explains each fact.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+import os
+import re
+from typing import Any, Dict, List, Sequence
+
+from . import containers
+from .machine import Machine
+from .owners import owner_of
+from .packages import package_facts
+from .processes import Processes
+from .units import Units, is_stopped, name_of
+
+_DELETED = " (deleted)"
+
+
+class _Survey:
+    """Collects the facts about the servers with the given PIDs, and about services."""
+
+    def __init__(self, machine: Machine, pids: Sequence[str]) -> None:
+        self.machine, self.pids = machine, pids
+        self.processes, self.units = Processes(machine), Units(machine)
+        self.facts: Dict[str, Any] = {}
+        self._asked: List[str] = []
+
+    def list(self, fact: str, name: str, is_true: object = True) -> None:
+        if is_true:
+            self.facts.setdefault(fact, []).append(name)
+
+    def map(self, fact: str, name: str, value: object) -> None:
+        self.facts.setdefault(fact, {})[name] = value
+
+    def server(self, pid: str) -> None:
+        name = self.processes.servers[pid].unit
+        self.list("by_hand", pid, not name and "/init.scope\n" in self.machine.read("/proc/1/cgroup"))
+        if name and self.units[name].get("LoadState") == "loaded":
+            self.map("within", pid, name)
+            self.service(name)
+            if self.units[name].get("MainPID") in self.pids and self._runs_only_servers(name):
+                self.map("own", pid, name)
+
+    def _runs_only_servers(self, name: str) -> bool:
+        """Return whether a unit runs nothing but the given servers, and the children with which they save their data."""
+
+        def program(pid: str) -> str:
+            return self.machine.link(f"/proc/{pid}/exe")
+
+        # A child that has just ended has no program.
+        return all(
+            it.pid in self.pids or (it.parent in self.pids and program(it.pid) in ("", program(it.parent)))
+            for it in self.processes.in_unit(name)
+        )
+
+    def service(self, name: str) -> None:
+        is_new = name not in self._asked
+        self._asked.append(name)
+        if is_new and "/" in name:
+            self.list("service", name, containers.inspect(self.machine, *name.split("/", 1)))
+        elif is_new and self._exists(name):
+            self.list("service", name)
+            self._unit(name)
+
+    def _exists(self, name: str) -> bool:
+        """Like Ansible's module service, accept a unit of systemd or an init script.
+
+        A masked unit cannot be restarted, and neither can the init script of a removed package, which is not executable.
+        """
+        state = self.units[name].get("LoadState")
+        if state:
+            self.facts["systemd"] = True
+            return self.machine.may(f"/etc/init.d/{name}", os.X_OK) if state == "not-found" else state != "masked"
+        has_script = self.machine.may(f"/etc/init.d/{name_of({'Id': name})}", os.X_OK)
+        return has_script or self.machine.may(f"/etc/init/{name}.conf") or self.machine.may(f"/etc/service/{name}")
+
+    def _unit(self, name: str) -> None:
+        unit = self.units[name]
+        self.map("unit", name, name_of(unit))
+        for it in self.processes.in_unit(name_of(unit)):
+            if it.pid in self.processes.servers and not {it.pid, it.own_pid} & set(self.pids):
+                self.map("other", name, it.own_pid)
+        self.list("stopped", name, is_stopped(unit))
+        self.list("changed", name, unit.get("NeedDaemonReload") == "yes")
+        if not self.units.starts_at_boot(name):
+            self.map("disabled", name, unit["UnitFileState"])
+        dependents = self.units.dependents(name)
+        if dependents:
+            self.map("dependent", name, dependents)
+        main = unit.get("MainPID", "0")
+        if main != "0":
+            self.map("main", name, main)
+        if main in self.processes.servers:
+            self.list("server", name)
+            self.list(
+                "outdated", name, re.search(r" r-xp .* /.* \(deleted\)\n", self.machine.read(f"/proc/{main}/maps"))
+            )
+            # With a policy, the host's owner decides what an upgrade restarts.
+            has_policy = self.machine.may("/usr/sbin/policy-rc.d")
+            self.list("replaced", name, self.machine.link(f"/proc/{main}/exe").endswith(_DELETED) and not has_policy)
+
+    def containers(self) -> None:
+        self.facts["elsewhere"] = containers.unlisted_runners(self.processes)
+        running = containers.running_containers(self.machine)
+        main_pids = {name_of(it): it["MainPID"] for it in self.units.show("*.service")} if running else {}
+        self.facts["container"] = []
+        for it in running:
+            described = containers.describe(self.machine, self.processes, it)
+            described["owner"] = owner_of(it, self.processes, main_pids)
+            if described["owner"] and described["server"]:
+                self.service(described["owner"])
+            self.facts["container"].append(described)
+
+
+def look(
+    machine: Machine,
+    pids: Sequence[str] = (),
+    services: Sequence[str] = (),
+    programs: Sequence[str] = (),
+    owners: Sequence[str] = (),
+    packages: Sequence[str] = (),
+) -> Dict[str, Any]:
+    """Return the facts of a host. The module ask_host documents the arguments."""
+    survey = _Survey(machine, pids)
+    servers = survey.processes.servers
+    # If a server runs in a container, the PID that it reports may be another process on the host.
+    on_host = [pid for pid in pids if pid in servers and not servers[pid].is_in_container]
+    survey.units.load(name for name in (*(servers[pid].unit for pid in on_host), *services) if name and "/" not in name)
+    for pid in on_host:
+        survey.server(pid)
+    for name in services:
+        survey.service(name)
+    if len(on_host) < len(pids):
+        survey.containers()
+    paths = {pid: machine.link(f"/proc/{pid}/exe").replace(_DELETED, "") for pid in programs if pid in servers}
+    if paths or owners or packages:
+        survey.facts.update(package_facts(machine, {pid: it for pid, it in paths.items() if it}, owners, packages))
+    login = {"address": machine.run("hostname", "-I").out.split(), "user": machine.user(), "tty": machine.has_tty()}
+    return {**survey.facts, **login, "unanswered": machine.unanswered}

@@ -1,0 +1,111 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The files and commands of the host on which the module ask_host runs. No other file of this package has I/O.
+
+The package must run on Python 3.6, which RHEL 8 has. This module is private to the collection redis_ha.sentinel.
+"""
+
+import glob
+import os
+import pwd
+import shutil
+import time
+from typing import Any, Callable, List, NamedTuple, Tuple
+
+from .secrets import without_secrets
+
+ENGINE_TIMEOUT_S = 20
+LOG_LINES = 300
+_TIMED_OUT, _NOT_INSTALLED = 124, 127
+
+
+class Answer(NamedTuple):
+    """The exit status of a command, and what it has printed."""
+
+    status: int
+    out: str
+    error: str
+
+
+class Machine:
+    """Reads files and runs commands. A file that cannot be read is empty, because processes end at any moment.
+
+    Attributes:
+        unanswered: The commands that have failed, each with its cause. A failure is not a "no".
+    """
+
+    def __init__(self, run_command: Callable[..., Tuple[int, bytes, bytes]]) -> None:
+        self._run_command = run_command
+        self.unanswered: List[str] = []
+
+    def run(self, *words: str, timeout_s: int = 0) -> Answer:
+        """Run a command whose exit status is an answer."""
+        if not shutil.which(words[0]):
+            return Answer(_NOT_INSTALLED, "", "")
+        limit = ["timeout", str(timeout_s)] if timeout_s else []
+        options: Any = {"environ_update": {"LC_ALL": "C"}, "expand_user_and_vars": False, "encoding": None}
+        status, out, error = self._run_command([*limit, *words], **options)
+        return Answer(status, out.decode("utf-8", "replace"), error.decode("utf-8", "replace"))
+
+    def ask(self, *words: str, timeout_s: int = 0) -> str:
+        """Return the output of a command that should succeed, if it is installed."""
+        answer = self.run(*words, timeout_s=timeout_s)
+        if answer.status:
+            self.note_failure(" ".join(words[:2]), answer)
+        return answer.out
+
+    def note_failure(self, command: str, answer: Answer) -> None:
+        cause = "no answer in time" if answer.status == _TIMED_OUT else answer.error.strip().partition("\n")[0]
+        if answer.status != _NOT_INSTALLED:
+            self.unanswered.append(f"{command} has failed ({without_secrets(cause) or answer.status})")
+
+    def last_lines(self, *words: str) -> List[str]:
+        """Return the end of a log that a command prints. It is cut on the way, because it may not fit into memory."""
+        pipeline = f'"$@" 2>&1 | tail -n {LOG_LINES} | cut -b -1000'
+        out = self.run("sh", "-c", pipeline, "sh", *words, timeout_s=ENGINE_TIMEOUT_S).out
+        # An engine hands out a file as a tar archive, whose header ends in zeros.
+        return [line.rstrip("\0\r").rpartition("\0")[2] for line in out.split("\n")]
+
+    def read(self, path: str) -> str:
+        try:
+            with open(path, "rb") as file:
+                return file.read().decode("utf-8", "replace")
+        except OSError:
+            return ""
+
+    def link(self, path: str) -> str:
+        try:
+            return os.fsencode(os.readlink(path)).decode("utf-8", "replace")
+        except OSError:
+            return ""
+
+    def real_path(self, path: str) -> str:
+        return os.path.realpath(path)
+
+    def find(self, pattern: str) -> List[str]:
+        return sorted(glob.glob(pattern))
+
+    def may(self, path: str, mode: int = os.F_OK) -> bool:
+        return os.access(path, mode)
+
+    def written_s(self, path: str) -> float:
+        """Return when a regular file was last written; 0 for anything else, such as /dev/stdout."""
+        return os.path.getmtime(path) if os.path.isfile(path) and not path.startswith(("/dev/std", "/proc/")) else 0.0
+
+    def now_s(self) -> float:
+        return time.time()
+
+    def user(self) -> str:
+        """Return the name of the user; empty for root."""
+        try:
+            return pwd.getpwuid(os.geteuid()).pw_name if os.geteuid() else ""
+        except KeyError:
+            return str(os.geteuid())
+
+    def has_tty(self) -> bool:
+        try:
+            os.close(os.open("/dev/tty", os.O_RDONLY))
+        except OSError:
+            return False
+        return True

@@ -1,0 +1,77 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What systemd shows of the services of a host.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from typing import Dict, Iterable, List
+
+from .machine import Machine
+
+Properties = Dict[str, str]
+"""What ``systemctl show`` has printed about a unit. It is empty without systemd."""
+_STOPPED_WITH_IT = ("RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf")
+_PROPERTIES = (
+    "Id,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,TriggeredBy,MainPID,SourcePath,ExecStop,"
+    "ExecStopPost,Result,Job,ConditionResult,ConditionTimestampMonotonic," + ",".join(_STOPPED_WITH_IT)
+)
+
+
+def name_of(unit: Properties) -> str:
+    """Return the real name of a unit, without ``.service``."""
+    name = unit.get("Id", "")
+    return name[: -len(".service")] if name.endswith(".service") else name
+
+
+def is_stopped(unit: Properties) -> bool:
+    return unit.get("ActiveState") in ("inactive", "failed") or unit.get("SubState", "").startswith("auto-restart")
+
+
+class Units:
+    """Asks systemd about each unit only once."""
+
+    def __init__(self, machine: Machine) -> None:
+        self._machine = machine
+        self._known: Dict[str, Properties] = {}
+        self._has_systemd = machine.may("/run/systemd/system")
+
+    def __getitem__(self, name: str) -> Properties:
+        self.load([name])
+        return self._known[name]
+
+    def load(self, names: Iterable[str]) -> None:
+        """Ask about several units with one command."""
+        new = sorted(set(names) - set(self._known))
+        # systemctl expands a pattern, and gives up at a template. Its answers would then not match the names.
+        odd = [name for name in new if set(name) & set("*?[") or name.endswith(("@", "@.service"))]
+        for batch in ([name for name in new if name not in odd], *([name] for name in odd)):
+            shown = self.show(*batch) if batch else []
+            self._known.update(zip(batch, shown + [{}] * len(batch)))
+
+    def show(self, *patterns: str) -> List[Properties]:
+        out = self._machine.ask("systemctl", "show", "-p", _PROPERTIES, "--", *patterns) if self._has_systemd else ""
+        blocks = filter(None, out.strip().split("\n\n"))
+        return [dict(line.partition("=")[::2] for line in block.splitlines()) for block in blocks]
+
+    def starts_at_boot(self, name: str) -> bool:
+        """A unit that is not enabled itself may still be wanted by one that is, or be started by a timer or a socket."""
+        state = self[name].get("UnitFileState", "")
+        if state in ("enabled-runtime", "transient"):
+            return False
+        if state in ("", "enabled", "alias") or self[name].get("TriggeredBy"):
+            return True
+        wanting = self._machine.ask("systemctl", "list-dependencies", "--reverse", "--all", "--plain", "--", name)
+        return "multi-user.target" in wanting.split()
+
+    def dependents(self, name: str) -> List[str]:
+        """Return the active services that systemd stops or restarts together with a unit, also through other units."""
+        found = [self[name].get("Id", name)]
+        self._known.setdefault(found[0], self[name])
+        for unit in found:
+            further = {it for key in _STOPPED_WITH_IT for it in self[unit].get(key, "").split()} - set(found)
+            self.load(further)
+            found += sorted(further)
+        services = (self[it] for it in found[1:] if it.endswith(".service"))
+        return sorted(name_of(it) for it in services if it.get("ActiveState") in ("active", "reloading"))
