@@ -17,8 +17,10 @@ from dataclasses import dataclass
 from typing import Union
 
 from .address import Address
+from .notes import warning
 from .replies import HELLO_CHANNEL, Event, PeerEntry
 from .snapshot import SentinelView, Snapshot
+from .wording import with_verb
 
 FIRST_ORDER_MS = 104
 """The shortest time from the start of a Sentinel's failover until it promotes a replica.
@@ -133,6 +135,14 @@ def routes_to(snapshot: Snapshot, candidate: Address, leader: Address | None = N
     monitor this master are included. ``leader`` is the Sentinel that runs the failover, if known.
     """
     return {view.address: route_to(snapshot, view, candidate, leader) for view in snapshot.monitoring_sentinels}
+
+
+def detour_warning(sentinels: Sequence[Address], master: Address, detour: Address) -> str:
+    """Return the warning that a run announces ``detour`` for a moment, so that ``sentinels`` forget their doubts."""
+    return warning(
+        f"{with_verb(sentinels, 'was', 'were', 'Sentinel')} likely to fail over {master}. To prevent that, the run"
+        f" briefly announces {detour} as the master: scripts and subscribers of +switch-master may see both addresses"
+    )
 
 
 def epoch_of(events: Sequence[Event], master_name: str) -> int | None:

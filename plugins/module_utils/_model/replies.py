@@ -25,6 +25,8 @@ NEVER_MS = 2**53
 _SAME_MOMENT_MS = 5
 """Sentinel reads its clock anew for each age that it sets or prints. So the ages of one moment differ a little."""
 _CERTAINLY_LATER_MS = 100
+_SAFE_AS_REPLICA_MS = 7_000
+"""Sentinel's ``INFO`` period, less three seconds for the promotion and for an ``INFO`` that is sent late."""
 
 HELLO_CHANNEL = "__sentinel__:hello"
 HELLO_PROBE = ("PUBLISH", HELLO_CHANNEL, "x")
@@ -129,6 +131,16 @@ class MasterEntry:
     @property
     def objectively_down(self) -> bool:
         return "o_down" in self.flags
+
+    def may_soon_be_down(self, age_ms: float = 0) -> bool:
+        """Return whether this Sentinel may call its master down for being a replica, before it asks for the role again.
+
+        It does so two ``INFO`` periods after down-after has passed (``sentinelCheckSubjectivelyDown``), and sees a
+        promotion up to one period late. ``age_ms`` is the age of this reply.
+        """
+        return (
+            self.role_reported == "slave" and self.role_reported_ms + age_ms > self.down_after_ms + _SAFE_AS_REPLICA_MS
+        )
 
 
 def parse_master_entry(reply: Sequence[Any]) -> MasterEntry:

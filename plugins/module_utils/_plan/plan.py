@@ -301,6 +301,8 @@ def _steps_of_the_fence(plan: Plan, raised: list[str]) -> list[str]:
 
 
 def _steps_of_the_promotion(plan: Plan) -> list[str]:
+    if plan.new_master == plan.old_master:
+        return [f"make {plan.old_master} the master again"]
     if plan.promoted and plan.promotion == PromotedBy.MODULE:
         return [
             f"tell the Sentinels that {plan.new_master} is the master, and wait until all report it",

@@ -368,13 +368,14 @@ def plan_to_finish_move(
     if candidate is None or not candidate.reachable or is_foreign(snapshot, promoted) or is_held(candidate):
         return None
     followed = candidate.role.master if candidate.role is not None and not candidate.is_master else None
-    if followed is not None and not snapshot.same(node_meant(snapshot, promoted, followed), old_master):
-        return None
-    if has_restarted_as_replica(snapshot, node):
+    is_apart = followed is not None and not snapshot.same(node_meant(snapshot, promoted, followed), old_master)
+    if is_apart or has_restarted_as_replica(snapshot, node):
         # Nobody has demoted it. Sentinel chooses the replica that has most of the data, which this run could not do
         # better.
         return None
     _require_unfinished_move_matches_request(snapshot, request, old_master, promoted)
+    if snapshot.same(promoted, old_master):
+        return _plan_to_restore(snapshot, old_master, repairs)
     shown = next((address for address in known_replicas(snapshot, ()) if snapshot.same(address, promoted)), promoted)
     cause = "a failover under another master name" if other_names(snapshot) else "an interrupted run"
     if node.was_never_followed:
@@ -407,4 +408,27 @@ def plan_to_finish_move(
         self_recovery_ms=self_recovery_within_ms(node, snapshot.down_after_ms),
         repairs=repairs,
         notes=tuple(notes),
+    )
+
+
+def _plan_to_restore(snapshot: Snapshot, master: Address, repairs: tuple[Repair, ...]) -> Plan | None:
+    """Plan to make a master that follows itself the master again, without a failover.
+
+    Return ``None`` if a replica is ahead of it, as after a restart. Sentinel then promotes a node that has more data.
+    """
+    others, node = known_replicas(snapshot, (master,)), snapshot.node(master)
+    offsets = [it.replication.offset for it in map(snapshot.node, others) if it and it.replication]
+    if node is None or node.replication is None or max(offsets, default=0) > node.replication.offset:
+        return None
+    return Plan(
+        Action.FINISH,
+        master,
+        strategy=Strategy.FENCED,
+        new_master=master,
+        others=others,
+        promotion=PromotedBy.MODULE,
+        down_after_ms=snapshot.down_after_ms,
+        self_recovery_ms=self_recovery_within_ms(node, snapshot.down_after_ms),
+        repairs=repairs,
+        notes=(f"the Sentinels report {master} as the master, but it follows itself; the plan is to restore its role",),
     )

@@ -12,23 +12,17 @@ from collections.abc import Collection
 
 from .._client.connection import as_pattern, raise_first_error
 from .._client.job import Job, refusal_of
-from .._client.polling import polling_loop
+from .._client.reconfig_scripts import wait_for_scripts
 from .._client.views import NO_SUCH_MASTER
 from .._model.address import Address
 from .._model.errors import ServerError, failure
+from .._model.hello import detour_warning
 from .._model.notes import warning
-from .._model.replies import parse_info, parse_master_entry
+from .._model.replies import parse_master_entry
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .._model.wording import joined, with_verb
 from .hellos import IgnoredHello, detour_address, hello_commands, hello_sender, needs_detour, next_epoch, second_rows
 from .members import is_agreed_master
-
-SCRIPTS_WAIT_S = 15.0
-"""How long to wait for ``client-reconfig-script`` while the Sentinels briefly report a replica as the master.
-
-After 20 s they could mark that replica down.
-"""
-POLL_S = 0.05
 
 
 def require_sentinel_permissions(job: Job, snapshot: Snapshot, master: NodeView) -> None:
@@ -142,37 +136,16 @@ def _prepare_temporary_master_switch(
     commands in one pipeline with the announcement of the real ``master``.
 
     If any Sentinel has a ``client-reconfig-script``, this function itself announces the other node to all Sentinels,
-    and waits for the scripts. Sentinel runs scripts in parallel, so the call with the wrong address could otherwise
-    finish last.
+    and waits for the scripts.
     """
     doubting, detour = _sentinels_about_to_fail_over(job, snapshot, master), detour_address(snapshot, master)
     if not doubting or detour is None:
         return {}
-    text = (
-        f"{with_verb(doubting, 'was', 'were', 'Sentinel')} likely to fail over {master}. To prevent that, the run"
-        f" briefly announces {detour} as the master"
-    )
-    job.note(warning(f"{text}: scripts and subscribers of +switch-master may see both addresses"))
+    job.note(detour_warning(doubting, master, detour))
     away = {view.address: hello_commands(snapshot, view, detour, epoch) for view in snapshot.monitoring_sentinels}
     if scripted := _sentinels_with_reconfig_script(snapshot):
         job.pool.gather(away, lambda address: job.pool.sentinel(address).query_many(away[address]))
-        _wait_for_reconfig_scripts(job, scripted)
+        job.say("announce", f"waiting for the scripts of Sentinel {joined(scripted)}")
+        if late := wait_for_scripts(job.pool, job.clock, scripted):
+            job.note(late)
     return {address: away[address] for address in doubting}
-
-
-def _wait_for_reconfig_scripts(job: Job, sentinels: list[Address]) -> None:
-    def is_idle(address: Address) -> bool:
-        return parse_info(job.pool.sentinel(address).query("INFO")).get("sentinel_scripts_queue_length", "0") == "0"
-
-    job.say("announce", f"waiting for the scripts of Sentinel {joined(sentinels)}")
-    for _waited_s in polling_loop(job.clock, POLL_S, SCRIPTS_WAIT_S):
-        sentinels = [address for address, answer in job.pool.gather(sentinels, is_idle).items() if answer is False]
-        if not sentinels:
-            return
-    job.note(
-        warning(
-            f"a script of Sentinel {joined(sentinels)} was still running or queued after {SCRIPTS_WAIT_S:.0f} s, so"
-            " its call with the temporary address may finish last. Check that what client-reconfig-script moves,"
-            " such as a virtual address, leads to the new master"
-        )
-    )

@@ -17,7 +17,6 @@ from collections.abc import Collection, Iterator, Mapping
 from .._model.address import Address
 from .._model.hello import Route
 from .._model.identity import listed_addresses
-from .._model.info_cache import INFO_PERIOD_MS
 from .._model.replies import MasterEntry, PeerEntry
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .._model.wording import joined
@@ -27,8 +26,6 @@ EPOCH_LEAD = 1000
 
 Epochs come from the clock, and this host's may be behind the one that an earlier recovery used.
 """
-LATE_INFO_MS = 3_000
-"""The margin for a busy Sentinel that sends its periodic ``INFO`` late."""
 
 
 class IgnoredHello(str):
@@ -49,12 +46,8 @@ def needs_detour(entry: MasterEntry) -> bool:
     """Return whether a Sentinel that already monitors the new master's address is about to fail it over.
 
     Only a change of address resets that state, so the Sentinel needs a detour: a switch to another node and back.
-    Sentinel marks a master down that has reported itself a replica for ``down-after-milliseconds`` plus two ``INFO``
-    periods (``sentinelCheckSubjectivelyDown``). If its next ``INFO`` comes before that, no detour is needed.
     """
-    left_ms = entry.down_after_ms + 2 * INFO_PERIOD_MS - entry.role_reported_ms
-    is_down_soon = entry.role_reported == "slave" and left_ms < INFO_PERIOD_MS + LATE_INFO_MS
-    return entry.failover_in_progress or "s_down" in entry.flags or is_down_soon
+    return entry.failover_in_progress or "s_down" in entry.flags or entry.may_soon_be_down()
 
 
 def detour_address(snapshot: Snapshot, master: Address) -> Address | None:

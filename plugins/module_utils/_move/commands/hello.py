@@ -156,19 +156,23 @@ def announce_anew(run: Run, master: Address, after_epoch: int) -> tuple[int, tup
     return epoch, publish_hello(run, {address: routes[address] for address in poll.replies}, epoch, master)
 
 
-def forget_loopback_rows(run: Run, master: Address) -> None:
-    """Reset each Sentinel that listed the new master as a replica at its own loopback address.
+def forget_second_rows(run: Run, master: Address) -> None:
+    """Reset each Sentinel that lists the master as a replica too, for example at its own loopback address.
 
-    It has learned the real address, and keeps the other one as a replica. Within 20 s it would "convert" that replica,
-    and the master would follow itself.
+    Within 20 s it would "convert" that replica, and the master would follow itself.
     """
     name = run.request.master_name
     for view in run.snapshot.monitoring_sentinels:
-        if lists_at_own_loopback(run.snapshot, view, master):
+        had_both = (
+            view.master
+            and run.snapshot.same(view.master.address, master)
+            and view.replica(run.snapshot.aliases(master))
+        )
+        if had_both or lists_at_own_loopback(run.snapshot, view, master):
             try:
                 run.pool.sentinel(view.address).query("SENTINEL", "RESET", as_pattern(name))
             except ServerError as error:
                 text = f"Sentinel {view.address} may make {master} a replica of itself, and was not reset ({error.message})"
                 run.note(warning(f"{text}: send it SENTINEL RESET {name} at once"))
             else:
-                run.note(f"Sentinel {view.address} was reset, because it also listed {master} at a loopback address")
+                run.note(f"Sentinel {view.address} was reset, because it also listed {master} as a replica")

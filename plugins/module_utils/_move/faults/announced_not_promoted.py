@@ -26,10 +26,11 @@ from ..commands.replicaof import repoint_if_safe
 from ..context import Run
 from ..queries.crashes import has_crashed, has_restarted, has_sentinel_crashed
 from ..queries.nodes import FAST_ANSWER_S, replica_roles, replications, role
-from ..queries.sentinels import SENTINEL_ANSWER_S, leader_events, may_soon_replace_master, poll_sentinels
+from ..queries.sentinels import SENTINEL_ANSWER_S, leader_events, poll_sentinels
 from ..values import Demotion, LedFailover, Promotion, SentinelPoll
 from .crash import keep_data_if_crashed
 from .cut_off import raise_if_cut_off
+from .overdue_master import is_overdue, reset_role_timers
 
 POLL_S = 0.02
 EVENTS_WAIT_S = 1.0
@@ -136,8 +137,8 @@ def promote_announced(
         poll = poll_sentinels(run)
         if (later := _later_master(run, plan, poll, epoch)) is not None:
             return Promotion(later, PromotedBy.SENTINEL, leader)
-        if _is_about_to_be_replaced(run, plan, attempts, poll) and (renewed := _announce_afresh(run, plan, epoch)):
-            epoch = renewed
+        if _is_about_to_be_replaced(run, plan, poll):
+            epoch = reset_role_timers(run, plan.replica_to_promote, poll)
             continue
         master = None if poll.undecided() else _find_or_promote_master(run, plan, demotion, attempts)
         if master is not None:
@@ -162,35 +163,12 @@ def _may_withdraw(attempts: _Attempts, poll: SentinelPoll) -> bool:
     return not (attempts.may_have_arrived or poll.unreachable or poll.undecided())
 
 
-def _is_about_to_be_replaced(run: Run, plan: Plan, attempts: _Attempts, poll: SentinelPoll) -> bool:
+def _is_about_to_be_replaced(run: Run, plan: Plan, poll: SentinelPoll) -> bool:
     """Return whether Sentinel might fail over just after a promotion now, and there is still time to prevent that."""
-    is_overdue = any(may_soon_replace_master(reply.entry) for reply in poll.replies.values())
-    if not is_overdue or attempts.may_have_arrived or poll.undecided():
+    if not is_overdue(run, poll) or poll.undecided():
         return False
     roles = replica_roles(run, plan)
     return roles[plan.replica_to_promote] == "replica" and "master" not in (*roles.values(), role(run, plan.old_master))
-
-
-def _announce_afresh(run: Run, plan: Plan, epoch: int) -> int | None:
-    """Make the Sentinels forget for how long their master has been a replica, which only a change of master does.
-
-    So announce the old master and then the replica again. Neither takes writes. Return the new epoch, or ``None`` if no
-    Sentinel has changed its master.
-
-    Raises:
-        UnknownOutcomeError: The Sentinels took only the first announcement.
-    """
-    epoch, accepted = announce_anew(run, plan.old_master, epoch)
-    if not accepted:
-        return None
-    epoch, accepted = announce_anew(run, plan.replica_to_promote, epoch)
-    if not accepted:
-        raise failure(
-            "promotion_in_doubt",
-            f"no Sentinel confirmed the repeated announcement of {plan.replica_to_promote} as the master, so that"
-            " node was not promoted",
-        )
-    return epoch
 
 
 def _as_planned(run: Run, plan: Plan, ordered: Address | None) -> Address:

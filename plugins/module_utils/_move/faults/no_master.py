@@ -17,7 +17,9 @@ from ..commands.make_master import make_master
 from ..context import Run
 from ..queries.crashes import has_restarted
 from ..queries.nodes import FAST_ANSWER_S, replication, roles_of_all
+from ..queries.sentinels import concurrent_failovers, poll_sentinels
 from ..values import SentinelPoll
+from .overdue_master import is_overdue, reset_role_timers
 
 NO_MASTER = "no reachable node was a master"
 
@@ -62,6 +64,10 @@ def make_master_again(run: Run, address: Address, why: str = NO_MASTER) -> str:
     Returns:
         An error message, or an empty string on success.
     """
+    if is_overdue(run, poll := poll_sentinels(run)):
+        reset_role_timers(run, address, poll)
+        if concurrent_failovers(run, poll_sentinels(run), address):
+            return f"{why}, and {address} stays a replica, because a Sentinel has begun to replace it"
     try:
         make_master(run, address)
     except ServerError as error:

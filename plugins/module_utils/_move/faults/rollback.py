@@ -17,9 +17,10 @@ from ..commands.make_master import close_the_rest, order_for, send
 from ..context import Run
 from ..queries.crashes import has_restarted
 from ..queries.nodes import FAST_ANSWER_S, replication, replications
-from ..queries.sentinels import concurrent_failovers, is_fresh, sentinels_in_words
+from ..queries.sentinels import concurrent_failovers, is_fresh, poll_sentinels, sentinels_in_words
 from ..values import SentinelPoll
 from .concurrent_failover import poll_until_decided, successor, yield_if_replaced
+from .overdue_master import is_overdue, reset_role_timers
 
 
 def roll_back(run: Run, plan: Plan, poll: SentinelPoll, at_risk: Position | None = None) -> None:
@@ -38,7 +39,8 @@ def roll_back(run: Run, plan: Plan, poll: SentinelPoll, at_risk: Position | None
             it.
 
     Raises:
-        UnknownOutcomeError: The old master could not be reached or has refused, or a Sentinel has failed over.
+        UnknownOutcomeError: The old master could not be reached or has refused, or a Sentinel has failed over or is
+            about to.
         IncompleteError: The old master is the master again, and may have lost writes.
     """
     try:
@@ -50,6 +52,8 @@ def roll_back(run: Run, plan: Plan, poll: SentinelPoll, at_risk: Position | None
     # The demotion has saved the role of a replica.
     save_role(run, plan.old_master)
     if may_be_replaced:
+        if is_overdue(run, poll := poll_sentinels(run)):
+            reset_role_timers(run, plan.old_master, poll)
         yield_if_replaced(run, plan.old_master)
     close_the_rest(run, plan.old_master)
     if why := _why_not_kept(run, plan, at_risk):
@@ -87,8 +91,10 @@ def _promote_old_master(run: Run, plan: Plan, poll: SentinelPoll, at_risk: Posit
     # has no earlier listing.
     order = order_for(run, plan.old_master, run.clients if at_risk is not None and run.clients else None)
     if not _is_poll_recent_enough(run, plan, poll, at_risk):
-        poll = poll_until_decided(run, plan.old_master)
-        _require_no_concurrent_failover(run, plan, poll, at_risk)
+        poll = _poll_without_failover(run, plan, at_risk)
+    while is_overdue(run, poll):
+        reset_role_timers(run, plan.old_master, poll)
+        poll = _poll_without_failover(run, plan, at_risk)
     send(run, order)
     return poll
 
@@ -122,10 +128,11 @@ def _is_poll_recent_enough(run: Run, plan: Plan, poll: SentinelPoll, at_risk: Po
     return is_fresh(run, poll) or (at_risk is not None and age_ms < plan.down_after_ms)
 
 
-def _require_no_concurrent_failover(run: Run, plan: Plan, poll: SentinelPoll, at_risk: Position | None) -> None:
+def _poll_without_failover(run: Run, plan: Plan, at_risk: Position | None) -> SentinelPoll:
+    poll = poll_until_decided(run, plan.old_master)
     found = concurrent_failovers(run, poll, plan.old_master)
     if not found:
-        return
+        return poll
     message = f"{sentinels_in_words(found)}; {plan.old_master} stays a replica"
     if at_risk is not None:
         other = successor(run, plan.old_master, poll)

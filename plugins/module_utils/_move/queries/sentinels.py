@@ -50,8 +50,6 @@ It keeps that master for ever.
 """
 
 PROMOTION_POLL_S = 0.004
-SAFE_AS_REPLICA_MS = 8_000
-"""Sentinel's ``INFO`` period, less two seconds for the promotion."""
 
 
 def replicas_shown(run: Run, sentinels: Collection[Address]) -> dict[Address, tuple[ReplicaEntry, ...]]:
@@ -242,7 +240,7 @@ def stays(run: Run, entry: MasterEntry, epoch: int | None) -> bool:
     """
     before = max((view.master.config_epoch for view in run.snapshot.monitoring_sentinels if view.master), default=0)
     heard = epoch is not None and entry.config_epoch >= epoch and entry.config_epoch > before
-    return heard and not entry.failover_in_progress and not may_soon_replace_master(entry)
+    return heard and not entry.failover_in_progress and not entry.may_soon_be_down()
 
 
 def chosen_replica(run: Run, led: LedFailover) -> Address | None:
@@ -254,12 +252,3 @@ def leader_events(run: Run, led: LedFailover, channel: str) -> list[Address | No
     """Return the node in each event that the leading Sentinel has published on ``channel`` since the trigger."""
     events = run.timeline.events(led.sent_at_s, channel, run.request.master_name)
     return [event.instance for sentinel, event in events if sentinel == led.leader]
-
-
-def may_soon_replace_master(entry: MasterEntry) -> bool:
-    """Return whether a Sentinel may call its master down for being a replica, before it asks for the role again.
-
-    It does so two ``INFO`` periods after down-after has passed (``sentinelCheckSubjectivelyDown``), and sees a
-    promotion up to one period late.
-    """
-    return entry.role_reported == "slave" and entry.role_reported_ms > entry.down_after_ms + SAFE_AS_REPLICA_MS

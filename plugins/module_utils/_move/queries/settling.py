@@ -25,7 +25,7 @@ from ..record import why_two_masters
 from ..values import SentinelPoll
 from .nodes import replication, why_not_following
 from .outage import notice_refusal
-from .sentinels import may_soon_replace_master, replicas_shown, stays
+from .sentinels import replicas_shown, stays
 
 JUST_TAKEN_UP_MS = 10
 """The ``last-ok-ping-reply`` above which a Sentinel has really had a reply from the new master.
@@ -195,7 +195,7 @@ def unsettled_sentinels(run: Run, poll: SentinelPoll, master: Address, epoch: in
             found[address] = f"its failover has not finished ({reply.entry.failover_state}){why}"
         elif not run.same_now(reply.entry.address, master):
             found[address] = f"it reports {reply.entry.address}{_why_it_stays(run, reply.entry, master, epoch)}"
-        elif may_soon_replace_master(reply.entry):
+        elif reply.entry.may_soon_be_down():
             found[address] = f"it last saw {master} as a replica, and may fail over before it sees the new role"
     return found
 

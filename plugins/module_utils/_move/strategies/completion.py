@@ -11,7 +11,7 @@ from __future__ import annotations
 from ..._model.strategy import PromotedBy
 from ..._plan.plan import Action, Plan
 from ..commands.disconnect_clients import record_client_arrivals
-from ..commands.hello import forget_loopback_rows
+from ..commands.hello import forget_second_rows
 from ..commands.replica_priority import PriorityOverrides
 from ..context import Run
 from ..faults.crash import spare_last_copy
@@ -37,7 +37,7 @@ def complete(
     if demotion is not None and (promotion.by != PromotedBy.MODULE or plan.action == Action.FINISH):
         spare_last_copy(run, plan, promotion.master, demotion.final)
     lock_new_master(run, promotion.master)
-    forget_loopback_rows(run, promotion.master)
+    forget_second_rows(run, promotion.master)
     deadline_s = run.clock.now_s() + run.request.timeout_s
     if promotion.by == PromotedBy.MODULE or demotion is not None:
         costly = follow(run, plan, promotion)

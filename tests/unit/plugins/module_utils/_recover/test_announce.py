@@ -11,8 +11,9 @@ from typing import Any
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clock import Clock
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.job import Job
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.reconfig_scripts import SCRIPTS_WAIT_S
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.notes import warnings_of
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.announce import SCRIPTS_WAIT_S, announce
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.announce import announce
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.hellos import (
     needs_detour,
     next_epoch,
