@@ -39,6 +39,7 @@ from ansible_collections.redis_ha.sentinel.plugins.modules import status_info
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.move import MOVE_VARIABLE
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.variables import ARTIFACTS, ROLE_RESULTS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard import catalog
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.options import READ_LATE
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.results import EMPTY_RESULT
 from jinja2 import Undefined
 from jinja2.nativetypes import NativeEnvironment
@@ -280,6 +281,40 @@ def test_roles_forward_all_applicable_switchover_options(role: str) -> None:
     passed = catalog.move_options(role, {option: option for option in own_specs(role)})
     assert set(passed) == set(MOVE) - decided
     assert all(source in (option, f"move_{option}") for option, source in passed.items())
+
+
+@pytest.mark.parametrize("role", [role for role in catalog.ROLES if role not in ("report", "fleet")])
+def test_role_tasks_use_every_option_and_do_not_bypass_validation(role: str) -> None:
+    files = [path for part in ("tasks", "vars") for path in (ROOT / "roles" / role / part).glob("*.yml")]
+    templates = " ".join(
+        re.findall(r"\{\{.*?\}\}|when:.*?\n(?: +- [^:\n]*\n)*", "".join(map(Path.read_text, files)), re.DOTALL)
+    )
+    options = set(catalog.own_specs(role))
+    # A filter or the action close_window reads these, from all options of the role.
+    by_plugins = {"report", "history_file", "set_stats"}
+    by_plugins |= {"failover": {"after_tasks", "failure_tasks"}, "precheck": {"waivers"}, "postcheck": {"waivers"}}.get(
+        role, set()
+    )
+    read = set(re.findall(rf"__{role}_(?:options|of_the_run)\.(\w+)", templates))
+    if f"__{role}_guard.move" in templates:
+        read |= set(catalog.ROLES[role].move.values())
+    if any("tasks_from: approve" in path.read_text() for path in files):
+        read.add("confirm")
+    if role == "rolling":
+        steps = "".join(path.read_text() for path in ROOT.glob("plugins/plugin_utils/_roles/rolling/*.py"))
+        read |= set(
+            re.findall(r"\w+", " ".join(re.findall(r'(?:self|turn)\.\w*options[(\[]\s*(".*?")\s*[)\]]', steps)))
+        )
+        # The filter task_files finds the hooks, as for the role failover.
+        by_plugins |= {"before_tasks", "after_tasks"}
+    assert read - by_plugins == options - READ_LATE - by_plugins
+    # The actions read where and how often their modules run. A rolling maintenance also passes that on to another role.
+    in_templates = READ_LATE if role == "rolling" else READ_LATE - {"delegate_to", "python_interpreter", "run_once"}
+    # The action rolling_steps reads these. tests/integration/hosts shows that they are followed.
+    in_templates -= {"services", "packages"}
+    # The guard has these only with their secrets masked.
+    in_templates |= {"stop_command", "start_command"}
+    assert set(re.findall(rf"(?<![\w.])(?<!decide\('){role}_(\w+)", templates)) & options == options & in_templates
 
 
 def test_all_roles_share_identical_connection_variables() -> None:

@@ -3,7 +3,7 @@
 
 """Plays that follow the manual end as it says. To change an end, write an upgrade step.
 
-roles/test_table_of_plays.py has the plays in which each role meets each keyword.
+roles/test_table_of_plays.py has the plays in which the roles meet the keywords of a play.
 """
 
 from __future__ import annotations

@@ -419,6 +419,10 @@ def test_failed_precheck_prevents_switchover_and_appears_in_report(
     assert run.message.startswith("mymaster is not ready for a switchover")
     assert deployment.master() is old
     assert (summary(run)["outcome"], summary(run)["error"]) == ("refused", "precheck_failed")
+    assert ("3 are required" in run.message, "outcome   refused (error code precheck_failed)" in run.stdout) == (
+        True,
+        True,
+    )
     assert "fit_replicas" in report_of(run)
     assert not run.results("Move the master")
     # Ansible prints each failure twice.
@@ -429,6 +433,7 @@ def test_failed_precheck_prevents_switchover_and_appears_in_report(
 def test_misspelled_master_name_gives_one_error_listing_known_names(deployment, workspace, precheck):
     run = workspace.run("failover.yml", answers(deployment, failover_precheck=precheck) | {"master_name": "mymastr"})
     assert (run.status, summary(run)["error"], "'mymaster'" in run.message) == ("failed", "master_unknown", True)
+    assert ("'mymastr'" in run.message, "outcome   refused (error code master_unknown)" in run.stdout) == (True, True)
     assert run.stdout.count("Use a name that exists") <= 2
 
 

@@ -25,18 +25,23 @@ ASK = {
 }
 GUARD = ["dry_run.outcome | default('') == 'unchanged'", "failover_result | default({}) is not failed"]
 NOT_READY = {"precheck_min_fit_replicas": 3, "precheck_patience": 0}
+# A host keeps its result for the next play. So none follows a result that would hide its own.
 CALLS = {
-    "moved": (role_task("failover"), ["east1", "east2"]),
-    "skipped": (role_task("failover", when=False), ["east1"]),
     "include skipped": (role_task("failover", "include_role", when=False), ["east1"]),
+    "skipped": (role_task("failover", when=False), ["east1"]),
     "skipped on the master's host": (role_task("failover", when="inventory_hostname == 'east1'"), ["east1"]),
-    "check mode": (role_task("failover", check_mode=True), ["east1"]),
     "failure ignored": (role_task("failover", ignore_errors=True, vars=NOT_READY), []),
+    "check mode": (role_task("failover", check_mode=True), ["east1"]),
     "failure rescued": ({"block": [role_task("failover", vars=NOT_READY)], "rescue": [{"debug": {}}]}, []),
+    "moved": (role_task("failover"), ["east1", "east2"]),
 }
 
 
-@pytest.mark.parametrize(("call", "patched"), CALLS.values(), ids=CALLS)
-def test_documented_when_condition_never_lets_play_patch_master_host(own, call, patched):
-    ended = own.run(play(vars={"failover_avoid": LEAVE}, tasks=[call, ASK, {**NEXT, "when": GUARD}]))
-    assert (ended.status, ended.went_on) == (0, dict.fromkeys(patched, "slave"))
+def test_documented_when_condition_never_lets_play_patch_master_host(own):
+    guarded = [ASK, {**NEXT, "when": GUARD}]
+    ended = own.run(
+        *(play(name=name, vars={"failover_avoid": LEAVE}, tasks=[call, *guarded]) for name, (call, _) in CALLS.items())
+    )
+    assert ended.status == 0
+    for name, (_call, patched) in CALLS.items():
+        assert ended.of_play(name).went_on == dict.fromkeys(patched, "slave"), name

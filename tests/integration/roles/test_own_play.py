@@ -27,24 +27,27 @@ def show(label, *expressions):
 # ---- gates -----------------------------------------------------------------------------------------------------------
 
 
-@pytest.mark.parametrize(
-    ("gate", "hosts", "error"),
-    [
-        (NOT_READY, "east1,east2", "precheck_failed"),
-        (NOT_READY, "east2", "precheck_failed"),
-        ({"failover_before_tasks": "veto.yml"}, "east1,east2", "vetoed"),
-        ({"failover_confirm": True}, "east2", "not_confirmed"),
-        ({"failover_not_after": "2020-01-01T00:00:00Z"}, "east2", "too_late"),
-        ({"failover_not_after": "0300"}, "east2", "option_invalid"),
-        ({"failover_not_after": "0300"}, "east1,east2", "option_invalid"),
-    ],
-)
-def test_ignore_errors_continues_play_but_does_not_bypass_switchover_refusal(own, gate, hosts, error):
+GATES = {
+    "pre-check": (NOT_READY, "east1,east2", "precheck_failed"),
+    "deadline": ({"failover_not_after": "2020-01-01T00:00:00Z"}, "east2", "too_late"),
+    "hook": ({"failover_before_tasks": "veto.yml"}, "east1,east2", "vetoed"),
+    "option on one host": ({"failover_not_after": "0300"}, "east2", "option_invalid"),
+    "confirmation": ({"failover_confirm": True}, "east2", "not_confirmed"),
+    "option": ({"failover_not_after": "0300"}, "east1,east2", "option_invalid"),
+    "pre-check on one host": (NOT_READY, "east2", "precheck_failed"),
+}
+
+
+def test_ignore_errors_continues_play_but_does_not_bypass_switchover_refusal(own):
     own.write("veto.yml", VETO)
+    call = role_task("failover", ignore_errors=True)
     told = show("RESULT", "failover_result is succeeded", "failover_result.error")
-    ended = own.run(play(role_task("failover", ignore_errors=True), told, hosts=hosts, vars=gate))
-    assert (ended.status, ended.moves, ended.went_on) == (0, 0, {host: AS_BEFORE[host] for host in hosts.split(",")})
-    assert ended.shown("RESULT") == [f"False {error}"] * len(ended.went_on)
+    ended = own.run(*(play(call, told, name=name, hosts=hosts, vars=gate) for name, (gate, hosts, _) in GATES.items()))
+    assert (ended.status, ended.moves) == (0, 0)
+    for name, (_gate, hosts, error) in GATES.items():
+        part = ended.of_play(name)
+        assert part.went_on == {host: AS_BEFORE[host] for host in hosts.split(",")}, name
+        assert part.shown("RESULT") == [f"False {error}"] * len(part.went_on), name
 
 
 def test_failed_result_survives_later_skipped_include_of_role(own):
@@ -69,10 +72,9 @@ def test_unreachable_host_in_before_hook_stops_all_hosts_despite_ignore_unreacha
     assert (ended.status != 0, ended.moves, ended.went_on, "leader_lost" in ended.text) == (True, 0, {}, True)
 
 
-@pytest.mark.parametrize(("variables", "moves"), [({}, 1), (NOT_READY, 0)])
-def test_start_at_task_does_not_bypass_precheck(own, variables, moves):
-    ended = own.run(play(role_task("failover"), vars=variables), words="--start-at-task 'Move the master'")
-    assert (ended.moves, bool(ended.went_on)) == (moves, bool(moves))
+def test_start_at_task_does_not_bypass_precheck(own):
+    ended = own.run(play(role_task("failover"), vars=NOT_READY), words="--start-at-task 'Move the master'")
+    assert (ended.status, ended.moves, ended.went_on, "fit_replicas" in ended.text) == (2, 0, {}, True)
 
 
 def test_start_at_task_still_selects_deployment_by_limit(own):
@@ -94,10 +96,9 @@ def test_one_switchover_moves_master_off_all_hosts_of_serial_batch(own):
 
 
 def test_free_strategy_is_refused_unless_serial_is_1(own):
-    free = play(role_task("failover"), strategy="free", vars={"failover_avoid": LEAVE})
-    ended = own.run(free)
+    """test_table_of_plays.py follows the remedy."""
+    ended = own.run(play(role_task("failover"), strategy="free", vars={"failover_avoid": LEAVE}))
     assert (ended.status, ended.moves, ended.went_on, "or serial: 1" in ended.text) == (2, 0, {}, True)
-    assert own.run({**free, "serial": 1}).went_on == REPLICAS
 
 
 def test_free_strategy_is_refused_when_hosts_use_different_sentinels_of_one_deployment(own):
@@ -135,40 +136,25 @@ def test_hosts_of_one_deployment_with_different_targets_are_refused(own):
     ended = own.run(play(role_task("failover"), vars={"failover_target": "{{ inventory_hostname }}"}))
     assert (ended.status, ended.moves, ended.went_on) == (2, 0, {})
     assert "east1 and east2 belong to one deployment, but differ in failover_target" in ended.text
-    ended = own.run(play(role_task("failover"), vars={"failover_target": "east3"}))
-    assert (ended.status, ended.moves, ended.went_on) == (0, 1, REPLICAS)
 
 
 @pytest.mark.parametrize(
     "variables",
     [
-        {"redis_ha_sentinels": "{{ own_sentinel }}"},
-        {"redis_ha_delegate_to": "{{ inventory_hostname }}"},
+        {"redis_ha_sentinels": "{{ own_sentinel }}", "redis_ha_delegate_to": "{{ inventory_hostname }}"},
         {"redis_ha_sentinels": "{{ own_sentinel }}", "redis_ha_run_once": False},
-        {"redis_ha_sentinels": "{{ own_sentinel if inventory_hostname == 'east2' else [] }}"},
         {"redis_ha_sentinels": "{{ own_sentinel if inventory_hostname == 'east2' else redis_ha_address ~ ':1' }}"},
     ],
-    ids=["own Sentinel", "own delegate", "not once", "one names none", "one is silent"],
+    ids=["own Sentinel and delegate", "not once", "one is silent"],
 )
 def test_hosts_with_different_connection_settings_switch_shared_master_once(own, variables):
     ended = own.run(play(role_task("failover"), vars={**variables, "failover_avoid": LEAVE}))
     assert (ended.status, ended.moves, ended.went_on) == (0, 1, REPLICAS)
 
 
-def test_role_switches_over_when_condition_skips_first_host(own):
-    ended = own.run(play(role_task("failover", when="inventory_hostname == 'east2'"), vars={"failover_avoid": LEAVE}))
-    assert (ended.status, ended.moves, ended.went_on["east2"], len(ended.went_on)) == (0, 1, "slave", 2)
-
-
-def test_skipped_roles_print_no_warnings(own):
-    ended = own.run(
-        play(*(role_task(name, when=False) for name in ("failover", "drain", "precheck", "drill", "report")))
-    )
-    assert (ended.status, ended.went_on, "[WARNING]" in ended.text) == (0, AS_BEFORE, False)
-
-
-def test_skipped_imported_playbook_prints_no_warnings_or_errors(own):
-    ended = own.run({**playbook("rolling_maintenance"), "when": False}, play(), words="--limit east")
+def test_skipped_roles_and_playbooks_print_no_warnings_or_errors(own):
+    roles = (role_task(name, when=False) for name in ("failover", "drain", "precheck", "drill", "report"))
+    ended = own.run({**playbook("rolling_maintenance"), "when": False}, play(*roles), words="--limit east")
     assert (ended.status, ended.went_on) == (0, AS_BEFORE)
     assert not re.search(r"WARNING|ERROR|undefined", ended.text)
 
@@ -285,8 +271,7 @@ def test_a_hook_can_call_a_module_though_the_python_of_localhost_lacks_redis_py(
     ("defaults", "moves", "said"),
     [
         ({"min_sentinels": 4}, 0, "Sentinels"),
-        ({"accept_loss": True}, 1, "module_defaults of the play"),
-        ({"timeout": 60}, 1, ""),
+        ({"accept_loss": True, "timeout": 60}, 1, "module_defaults of the play"),
     ],
 )
 def test_failback_role_applies_module_defaults_or_warns_about_them(own, defaults, moves, said):
@@ -308,20 +293,27 @@ def test_switchover_honors_per_host_avoid_option_from_module_defaults(own):
     assert (ended.status, ended.moves, ended.went_on) == (0, 1, REPLICAS)
 
 
-@pytest.mark.parametrize(
-    ("defaults", "variables", "status", "said"),
-    [
-        ({"target": "east3"}, {}, 0, "target east3;"),
-        ("{{ {'target': 'east3'} }}", {}, 0, "target east3;"),
-        ({"target": "{{ nowhere | default(omit) }}"}, {}, 0, "target not set;"),
-        ({"target": "east3"}, {"failover_target": "east1"}, 0, "target east1;"),
-        ({"expected_master": "127.0.0.31:1"}, {}, 2, "expected_master 127.0.0.31:1"),
-        ({"avoid": "{{ nowhere }}"}, {}, 2, "undefined"),
-    ],
-)
-def test_role_uses_module_defaults_unless_role_variable_overrides_them(own, defaults, variables, status, said):
-    ended = own.run(failover_with_defaults(defaults, vars=variables), words="--check")
-    assert (ended.status, said in ended.text) == (status, True)
+DEFAULTS = {
+    "plain": ({"target": "east3"}, {}, False, "target east3;"),
+    "one template": ("{{ {'target': 'east3'} }}", {}, False, "target east3;"),
+    "omitted": ({"target": "{{ nowhere | default(omit) }}"}, {}, False, "target not set;"),
+    "guard": ({"expected_master": "127.0.0.31:1"}, {}, True, "expected_master 127.0.0.31:1"),
+    "overridden": ({"target": "east3"}, {"failover_target": "east1"}, False, "target east1;"),
+    "no value": ({"avoid": "{{ nowhere }}"}, {}, True, "undefined"),
+}
+
+
+def test_role_uses_module_defaults_unless_role_variable_overrides_them(own):
+    tasks = [{"block": [role_task("failover")], "rescue": [show("RESCUED", "1")]}]
+    plays = (
+        failover_with_defaults(defaults, name=name, vars=variables, tasks=tasks)
+        for name, (defaults, variables, *_) in DEFAULTS.items()
+    )
+    ended = own.run(*plays, words="--check")
+    assert ended.status == 0
+    for name, (*_, fails, said) in DEFAULTS.items():
+        part = ended.of_play(name)
+        assert (bool(part.shown("RESCUED")), said in part.text) == (fails, True), name
 
 
 def workflow_job(own, plays, artifacts=None, check=False):

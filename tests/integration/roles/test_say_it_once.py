@@ -85,9 +85,8 @@ def test_unwritable_files_are_found_beforehand_and_reported_once(deployment: Dep
 
 
 UNKNOWN = ({"master_name": "mymastr"}, "'mymastr'", "master_unknown")
-FURTHER_REFUSALS = [
-    ("failover", *UNKNOWN),
-    ("failover", {"failover_precheck": False, **UNKNOWN[0]}, *UNKNOWN[1:]),
+# test_failover.py has the failed pre-check and the unknown master of that playbook.
+REFUSALS = [
     ("failover", {"target": "127.0.0.9:1", "confirm": True}, "127.0.0.9:1", "target_unknown"),
     ("drain", {"drain_hosts": "127.0.0.9"}, "is on 127.0.0.9; the servers are on", "hosts_unknown"),
     ("cordon", {"cordon_hosts": "127.0.0.9"}, "is on 127.0.0.9; the servers are on", "hosts_unknown"),
@@ -96,13 +95,7 @@ FURTHER_REFUSALS = [
 ]
 
 
-@pytest.mark.parametrize(
-    ("playbook", "variables", "cause", "code"),
-    [
-        ("failover", {"precheck_min_fit_replicas": 3, "precheck_patience": 0}, "3 are required", "precheck_failed"),
-        *FURTHER_REFUSALS,
-    ],
-)
+@pytest.mark.parametrize(("playbook", "variables", "cause", "code"), REFUSALS)
 def test_refused_playbook_shows_cause_in_last_error_and_error_code_in_summary(
     deployment: Deployment, workspace: Workspace, playbook: str, variables: dict[str, Any], cause: str, code: str
 ) -> None:

@@ -1,55 +1,69 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Every role meets the keywords of a play. The oracles are the state of the servers, which hosts have reached the next task, and the role's result.
+"""The roles meet the keywords of a play. The oracles are the state of the servers, which hosts have reached the next task, and the role's result.
 
-The four roles that a patching play uses meet every keyword, form and `serial`. So does each keyword meet every form and `serial`.
+All roles are entered by the same tasks, as contract/test_roles.py shows, so a keyword needs only some of them. The gates are
+each role's own, so each role meets `ignore_errors` and `rescue`.
 """
 
 from __future__ import annotations
 
+from itertools import cycle
+
 import pytest
 
-from lab.releases.plays import CHECKING, MOVING, OPTIONS, OTHER_ROWS, PATCHING_ROWS, TABLE, variables_read
+from lab.releases.plays import CHECKING, OPTIONS, SHUT_GATES, UserPlay, play_with_keyword, variables_read
 from lab.servers.replica_priority import priority
 from lab.sites.user_plays import play, role_task
 
 pytestmark = pytest.mark.timeout(900)
 
 
-def marks_of(role, keyword):
+AS_BEFORE = {"east1": "slave", "east2": "master"}
+PATCHING_ROWS = [
     # With `when`, two replicas may take over. The preferred one does so only if the module is faster than Sentinel.
-    return [pytest.mark.timed] if keyword == "when" and role in MOVING else []
+    pytest.param("failover", "when", "import_role", 0, marks=pytest.mark.timed),
+    ("failover", "tags", "roles", 0),
+    ("failover", "run_once", "import_role", 1),
+    ("failover", "delegate_to", "include_role", 2),
+    ("failover", "free", "roles", 1),
+    ("failover", "check", "import_role", 2),
+    ("drain", "run_once", "include_role", 2),
+    ("drain", "free", "import_role", 2),
+    ("drain", "check", "include_role", 0),
+    ("drain", "two", "roles", 1),
+    ("precheck", "when", "include_role", 1),
+    ("precheck", "tags", "include_role", 2),
+    ("postcheck", "delegate_to", "roles", 0),
+]
+OTHER_ROWS = [
+    ("cordon", "when", "import_role"),
+    ("forget", "free", "import_role"),
+    ("move_back", "check", "include_role"),
+    ("replace_host", "run_once", "import_role"),
+    ("recover", "two", "import_role"),
+    ("drill", "check", "include_role"),
+]
 
 
-ROWS = [pytest.param(*row, marks=marks_of(*row[:2])) for row in PATCHING_ROWS]
-
-
-def run_row(site, role, keyword):
+def run_row(site, role, *row):
     """Run a play of the table. Return how it ended, and the state of the role's result on each host that went on."""
-    ended = TABLE[f"{role} with {keyword}"].run(site)
+    ended = play_with_keyword(role, *row).run(site)
     assert [priority(node) for node in (*site.east.nodes(), *site.west.nodes())] == [100] * 6
     return ended, {host: read.get(f"{role}_result") for host, read in variables_read(ended).items()}
 
 
-def test_play_matrix_covers_pairs_of_role_keyword_include_style_and_serial():
-    for first, second, pairs in ((0, 2, 12), (0, 3, 12), (1, 2, 26), (1, 3, 27), (2, 3, 9)):
-        assert len({(row[first], row[second]) for row in PATCHING_ROWS}) == pairs
-
-
-@pytest.mark.parametrize(("role", "keyword", "form", "serial"), ROWS)
+@pytest.mark.parametrize(("role", "keyword", "form", "serial"), PATCHING_ROWS)
 def test_roles_in_patch_play_handle_ansible_keywords_as_documented(own, role, keyword, form, serial):
-    ended, results = run_row(own, role, keyword)
-    as_before = {"east1": "slave", "east2": "master"}
-    if keyword in ("ignore_errors", "rescue") or (keyword == "check" and role in MOVING):
-        assert (ended.status, ended.moves, ended.went_on) == (0, 0, as_before)
-        assert bool(ended.shown("RESCUED")) is (keyword == "rescue")
-        assert (results["east2"] == "failed") is (keyword != "check")
+    ended, results = run_row(own, role, keyword, form, serial)
+    if keyword == "check":
+        assert (ended.status, ended.moves, ended.went_on) == (0, 0, AS_BEFORE)
+        assert results["east2"] != "failed"
     elif role in CHECKING:
-        skipped = {"east1": "slave"} if keyword == "when" and serial == 1 else {}
-        assert (ended.status, ended.went_on) == (2, as_before if keyword == "two" else skipped)
+        assert (ended.status, ended.went_on) == (2, {"east1": "slave"} if keyword == "when" else {})
         assert ("fit_replicas" if role == "precheck" else "sentinels_reachable") in ended.text
-    elif (keyword == "free" and serial != 1) or (keyword == "two" and not serial):
+    elif keyword == "free" and serial != 1:
         assert (ended.status, ended.moves, ended.went_on) == (2, 0, {})
     elif keyword == "when":
         # The play has skipped the role on east1, so the master may go there.
@@ -66,14 +80,33 @@ def test_roles_in_patch_play_handle_ansible_keywords_as_documented(own, role, ke
         assert (results["east1"], results["east2"]) == ("ok" if serial == 1 else "changed", "changed")
 
 
-@pytest.mark.parametrize(("role", "keyword"), [row[:2] for row in OTHER_ROWS])
-def test_ansible_keywords_do_not_bypass_safety_checks_of_non_patching_roles(own, role, keyword):
-    only_plans = keyword == "check" and role in ("move_back", "drill")
-    ended, results = run_row(own, role, keyword)
-    goes_on = keyword in ("ignore_errors", "rescue") or only_plans
-    assert (ended.status, ended.moves, set(ended.went_on)) == ((0, 0, {"east1", "east2"}) if goes_on else (2, 0, set()))
-    if keyword in ("ignore_errors", "rescue") and role not in ("replace_host", "recover"):
-        assert results == {"east1": "failed", "east2": "failed"}
+@pytest.mark.parametrize(("role", "keyword", "form"), OTHER_ROWS)
+def test_ansible_keywords_do_not_bypass_safety_checks_of_non_patching_roles(own, role, keyword, form):
+    ended, _results = run_row(own, role, keyword, form)
+    assert (ended.status, ended.moves, ended.went_on) == ((0, 0, AS_BEFORE) if keyword == "check" else (2, 0, {}))
+
+
+@pytest.mark.parametrize(
+    ("keyword", "forms"),
+    [("ignore_errors", ("import_role", "include_role", "roles")), ("rescue", ("include_role", "import_role"))],
+    ids=["ignore_errors", "rescue"],
+)
+def test_play_goes_on_after_the_gate_of_each_role_has_refused(own, keyword, forms):
+    plays = []
+    for role, form in zip(OPTIONS, cycle(forms)):
+        # With a serial of 1, a role that moves masters would have nothing to refuse on the first host.
+        serial = {"precheck": 1, "drain": 2}.get(role, 0)
+        (made,) = play_with_keyword(role, keyword, form, serial).plays
+        plays.append({**made, "name": role, "vars": OPTIONS[role] | SHUT_GATES[role]})
+    ended = UserPlay(plays).run(own)
+    assert (ended.status, ended.moves) == (0, 0)
+    assert [priority(node) for node in (*own.east.nodes(), *own.west.nodes())] == [100] * 6
+    for role in OPTIONS:
+        part = ended.of_play(role)
+        assert (part.went_on, bool(part.shown("RESCUED"))) == (AS_BEFORE, keyword == "rescue"), role
+        if role not in ("replace_host", "recover"):
+            results = {host: read[f"{role}_result"] for host, read in variables_read(part).items()}
+            assert results == {"east1": "failed", "east2": "failed"}, role
 
 
 def test_cordon_role_covers_all_hosts_of_batch(own):

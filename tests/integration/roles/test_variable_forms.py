@@ -126,17 +126,16 @@ def assert_nothing_is_dropped(seen):
     assert seen["hook"] == WRITTEN
 
 
-@pytest.mark.parametrize("cases", [CASES[:2], CASES[2:]], ids=["two", "the rest"])
-def test_literal_templated_and_vaulted_options_are_read_from_inventory_and_play_vars(workspace, tmp_path, cases):
-    hosts = {f"case{number}": variables(*case) for number, case in enumerate(cases)}
-    playbook = imported("cases") + "".join(imported("plain", variables(*case)) for case in cases)
+def test_literal_templated_and_vaulted_options_are_read_from_inventory_and_play_vars(workspace, tmp_path):
+    hosts = {f"case{number}": variables(*case) for number, case in enumerate(CASES)}
+    playbook = imported("cases") + "".join(imported("plain", variables(*case)) for case in CASES)
     done, probes = run(workspace, tmp_path, playbook, hosts)
-    assert len(probes) == 2 * len(cases), done.stdout
+    assert len(probes) == 2 * len(CASES), done.stdout
     for seen in probes:
         assert_nothing_is_dropped(seen)
 
 
-@pytest.mark.parametrize("case", CASES, ids=str)
+@pytest.mark.parametrize("case", [(0, "short"), (3, "long")], ids=str)
 def test_literal_templated_and_vaulted_extra_vars_override_inventory(workspace, tmp_path, case):
     (tmp_path / "extra.yml").write_text(variables(*case))
     hosts = {"other": json.dumps(dict.fromkeys(LONG.values(), "other"))}

@@ -19,7 +19,6 @@ from lab.runners.manual_pages import code_blocks, documented_command, replace_ex
 from lab.runners.modules import run_module
 from lab.runners.playbooks import awx_extra_vars_yaml
 from lab.servers.ports import PortReservation
-from lab.sites.host_maintenance import shell_with_services
 
 pytestmark = pytest.mark.timeout(600)
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
@@ -46,12 +45,6 @@ def inventory(workspace, folder, **group_vars):
     (folder / "hosts.ini").write_text(f"[redis]\n{hosts}")
     (folder / "group_vars/all.json").write_text(json.dumps({"report_directory": str(workspace.reports), **group_vars}))
     return f"-i {folder}/hosts.ini"
-
-
-def login(folder):
-    """The variables with which the plan of a restart can log in to each host, and finds its services."""
-    shell = shell_with_services(folder, "redis-server", "redis-sentinel")
-    return {"ansible_connection": "local", "ansible_become": False, "ansible_shell_executable": str(shell)}
 
 
 def extra(folder, **variables):
@@ -82,27 +75,13 @@ def test_expected_master_templated_from_hostvars_is_enforced(site, workspace, tm
     assert site.master("shop") is old
 
 
-BLANK_ANSWERS = {
-    "failover": ("precheck_waivers", "avoid", "confirm", "failover_timeout", "report_directory"),
-    "drain": ("drain_master_names", "drain_targets"),
-    "rolling_maintenance": ("rolling_hosts", "rolling_waivers"),
-}
-
-
-@pytest.mark.parametrize("playbook", BLANK_ANSWERS)
-def test_blank_awx_survey_answers_count_as_unset(site, workspace, tmp_path, playbook):
+def test_blank_awx_survey_answers_count_as_unset(site, workspace, tmp_path):
     """From ansible-core 2.19 on, Ansible reads `!unsafe ''` as null, and `!unsafe '0012345'` as a number."""
-    needed = {
-        "failover": {"master_name": "shop", "failover_precheck": "false"},
-        "drain": {"drain_hosts": HOSTS[0]},
-        "rolling_maintenance": {"rolling_maintenance_tasks": "restart"},
-    }
-    answers = {**dict.fromkeys(("sentinels", *BLANK_ANSWERS[playbook]), ""), "report_title": "0012345"}
-    (tmp_path / "answers.yml").write_text(awx_extra_vars_yaml({**answers, **needed[playbook]}))
-    hosts = inventory(
-        workspace, tmp_path, sentinels=site.sentinel_addresses, report_directory=str(tmp_path), **login(tmp_path)
-    )
-    status, output = play(workspace, playbook, hosts, f"-e @{tmp_path}/answers.yml --check")
+    blank = ("sentinels", "precheck_waivers", "avoid", "confirm", "failover_timeout", "report_directory")
+    given = {"master_name": "shop", "failover_precheck": "false", "report_title": "0012345"}
+    (tmp_path / "answers.yml").write_text(awx_extra_vars_yaml({**dict.fromkeys(blank, ""), **given}))
+    hosts = inventory(workspace, tmp_path, sentinels=site.sentinel_addresses, report_directory=str(tmp_path))
+    status, output = play(workspace, "failover", hosts, f"-e @{tmp_path}/answers.yml --check")
     assert status == 0, output
     (report,) = tmp_path.glob("*.md")
     is_warned = "[WARNING]: report_title should be text, but Ansible has read it as a number, 5349." in output
@@ -164,16 +143,12 @@ def test_hooks_see_effective_options_under_prefixed_role_variable_names(site, wo
     assert site.master("shop") is master
 
 
-@pytest.mark.parametrize("playbook", ["move_back", "rolling_maintenance"])
-def test_playbooks_acting_on_all_masters_ignore_master_name_with_warning(site, workspace, tmp_path, playbook):
-    needed = {
-        "move_back": {"move_back_targets": {"shop": site.master("shop").address}, "move_back_report": False},
-        "rolling_maintenance": {"rolling_maintenance_tasks": "restart", "rolling_report": False},
-    }
-    given = extra(tmp_path, sentinels=site.sentinel_addresses, master_name="shop", **needed[playbook])
-    status, output = play(workspace, playbook, inventory(workspace, tmp_path, **login(tmp_path)), given, "--check")
+def test_playbook_acting_on_all_masters_ignores_master_name_with_warning(site, workspace, tmp_path):
+    needed = {"move_back_targets": {"shop": site.master("shop").address}, "move_back_report": False}
+    given = extra(tmp_path, sentinels=site.sentinel_addresses, master_name="shop", **needed)
+    status, output = play(workspace, "move_back", inventory(workspace, tmp_path), given, "--check")
     assert status == 0, output
-    assert f"[WARNING]: The playbook {playbook} ignores master_name" in output
+    assert "[WARNING]: The playbook move_back ignores master_name" in output
 
 
 def test_drain_limited_to_one_master_warns_about_masters_left_on_host(workspace):

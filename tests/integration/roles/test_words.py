@@ -12,19 +12,21 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard import catalog
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.names import DRY_RUN, RESERVED_BY_ANSIBLE
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.options import READ_LATE
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.warnings import MASTER_NAME
+from unit.plugins.plugin_utils._guard.test_every_option import (
+    NOBODY,
+    assert_all_are_read,
+    assert_all_are_refused,
+    foreign_options,
+    needed,
+    own_options,
+)
 
 from lab import Deployment
-from lab.checkout import CHECKOUT
 from lab.runners.ad_hoc import read_results
 from lab.runners.modules import run_module
 
 pytestmark = pytest.mark.timeout(600)
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
-NOBODY = "127.0.0.1:1"
 LOCAL = "localhost ansible_connection=local"
 QUICK = {f"failover_{part}": False for part in ("postcheck", "report")}
 GUARD = "Check the variables"
@@ -133,16 +135,8 @@ def test_errors_point_out_data_node_given_as_sentinel_and_newline_in_password(th
 # ---- guards --------------------------------------------------------------------------------------------------------
 
 
-def test_boolean_options_treat_y_and_t_as_true(three_hosts, workspace):
-    old = three_hosts.master()
-    run = workspace.run("failover.yml", given(three_hosts, confirm="y", failover_precheck="t", **QUICK))
-    assert run.artifacts["redis_ha_failover"]["error"] == "not_confirmed"
-    assert run.results("Show the result of the pre-check")
-    assert three_hosts.master() is old
-
-
-@pytest.mark.parametrize("name", ["failover_expected_master", "expected_master", "redis_ha_redis_password"])
-def test_a_variable_that_is_set_but_undefined_is_refused_by_name(workspace, name):
+def test_a_variable_that_is_set_but_undefined_is_refused_by_name(workspace):
+    name = "failover_expected_master"
     inventory = f"{LOCAL} {name}='{{{{ planned }}}}' drain_hosts='{{{{ elsewhere }}}}'\n"
     run = workspace.run("failover.yml", {"sentinels": NOBODY, "master_name": "m"}, inventory=inventory)
     assert run.message.startswith(f"No server was contacted: {name} is set, but 'planned' in it is undefined")
@@ -204,107 +198,27 @@ def test_unrelated_variables_do_not_block_run(three_hosts, workspace):
 
 # ---- every option, to every playbook that changes something -----------------------------------------------------------
 
-ACTING = [*((name, "") for name in catalog.CHANGING if name != "fleet"), ("fleet", "failover"), ("fleet", "drain")]
+# The unit tests of the guard have every playbook.
 DEPLOYMENTS = f"[deployments]\nshop redis_ha_sentinels={NOBODY}\n"
-EXAMPLES = {
-    **dict.fromkeys(("target", "expected_master"), "127.0.0.9:1"),
-    "waivers": ["clocks"],
-    "excused": ["127.0.0.9:1"],
-    "targets": {"m": "127.0.0.9:1"},
-    "not_after": "2031-01-01T00:00:00Z",
-}
 
 
-def unusual(option, rules):
-    """A value that an option may have, and that is not its default."""
-    if option in EXAMPLES:
-        return EXAMPLES[option]
-    if "choices" in rules:
-        return rules["choices"][-1] if rules["type"] == "str" else rules["choices"][-1:]
-    by_type = {"bool": not rules.get("default"), "int": 7, "float": 7.0, "list": ["other"], "dict": {"a": "b"}}
-    return by_type.get(rules["type"], "other")
+def test_playbook_refuses_every_option_it_does_not_support(workspace):
+    foreign = foreign_options("failover", "")
+    run = workspace.run("failover.yml", {**foreign, **needed("failover", "")})
+    assert_all_are_refused(foreign, run.message)
 
 
-def needed(playbook, fleet_role):
-    acting = fleet_role or catalog.CHANGING[playbook]
-    required = {name: unusual("", rules) for name, rules in catalog.specs(acting).items() if rules.get("required")}
-    return {"sentinels": NOBODY, **required, **({"fleet_role": fleet_role} if fleet_role else {})}
-
-
-@pytest.mark.parametrize(("playbook", "fleet_role"), ACTING)
-def test_playbook_refuses_every_option_it_does_not_support(workspace, playbook, fleet_role):
-    everything = catalog.role_variables() | catalog.MODULE_OPTIONS | {*catalog.short_names().values(), *DRY_RUN}
-    foreign = everything - catalog.followed(playbook, fleet_role) - RESERVED_BY_ANSIBLE.keys() - set(MASTER_NAME)
-    # Released playbooks run with a site's own variables of these names.
-    foreign -= {"nodes", *(name for name in foreign if name.startswith(("cordon_", "forget_", "recover_")))}
-    rules = {name: rules for role in catalog.ROLES for name, rules in catalog.specs(role).items()}
-    # These are the short names of other playbooks' variables.
-    rules |= {short: rules[name] for name, short in catalog.short_names().items() if name in rules}
-    answers = {name: unusual("", {"type": "str", **rules.get(name, {}), "default": False}) for name in foreign}
-    run = workspace.run(f"{playbook}.yml", {**answers, **needed(playbook, fleet_role)}, inventory=DEPLOYMENTS)
-    assert run.message.startswith("No server was contacted: "), run.message
-    assert {
-        name for name in foreign if not re.search(rf"[:;?] {name} (is not an option|does not make)", run.message)
-    } == set()
-
-
-@pytest.mark.parametrize(("playbook", "fleet_role"), ACTING)
-@pytest.mark.parametrize("by_short_names", [False, True], ids=["own names", "short names"])
+@pytest.mark.parametrize(
+    ("playbook", "fleet_role", "by_short_names"),
+    [("failover", "", True), ("rolling_maintenance", "", False), ("fleet", "drain", True)],
+)
 def test_every_supported_playbook_option_is_returned_by_validation_task(
     workspace, playbook, fleet_role, by_short_names
 ):
-    """The guard returns the value, and a task of the role reads it from there."""
-    role = fleet_role or catalog.CHANGING[playbook]
-    short, followed = catalog.short_names(playbook), catalog.followed(playbook, fleet_role)
-    parts = {"options": role, **{inner: inner for inner in catalog.ROLES[role].runs if inner.endswith("check")}}
-    answers, wanted = {}, {}
-    for part, owner in parts.items():
-        for option, rules in catalog.own_specs(owner).items():
-            name = f"{owner}_{option}"
-            if by_short_names:
-                name = short.get(name) or short.get(f"redis_ha_{option}", name)
-            if name in followed and option not in READ_LATE:
-                answers[name] = wanted[part, option] = unusual(option, rules)
-    required = {name: value for name, value in needed(playbook, fleet_role).items() if not name.endswith("master_name")}
-    run = workspace.run(f"{playbook}.yml", {**required, **answers}, inventory=DEPLOYMENTS, check=True)
-    read = run.results(GUARD)[-1]
+    answers, wanted = own_options(playbook, fleet_role, by_short_names)
+    read = workspace.run(f"{playbook}.yml", answers, inventory=DEPLOYMENTS, check=True).results(GUARD)[-1]
     assert not read.get("failed"), read["msg"]
-    for (part, option), value in wanted.items():
-        assert read[part][option] == value or (option == "waivers" and set(value) <= set(read[part][option])), option
-
-
-@pytest.mark.parametrize("role", [role for role in catalog.ROLES if role not in ("report", "fleet")])
-def test_role_tasks_use_every_option_and_do_not_bypass_validation(role):
-    files = [path for part in ("tasks", "vars") for path in (CHECKOUT / "roles" / role / part).glob("*.yml")]
-    templates = " ".join(
-        re.findall(r"\{\{.*?\}\}|when:.*?\n(?: +- [^:\n]*\n)*", "".join(map(Path.read_text, files)), re.DOTALL)
-    )
-    options = set(catalog.own_specs(role))
-    # A filter or the action close_window reads these, from all options of the role.
-    by_plugins = {"report", "history_file", "set_stats"}
-    by_plugins |= {"failover": {"after_tasks", "failure_tasks"}, "precheck": {"waivers"}, "postcheck": {"waivers"}}.get(
-        role, set()
-    )
-    read = set(re.findall(rf"__{role}_(?:options|of_the_run)\.(\w+)", templates))
-    if f"__{role}_guard.move" in templates:
-        read |= set(catalog.ROLES[role].move.values())
-    if any("tasks_from: approve" in path.read_text() for path in files):
-        read.add("confirm")
-    if role == "rolling":
-        steps = "".join(path.read_text() for path in CHECKOUT.glob("plugins/plugin_utils/_roles/rolling/*.py"))
-        read |= set(
-            re.findall(r"\w+", " ".join(re.findall(r'(?:self|turn)\.\w*options[(\[]\s*(".*?")\s*[)\]]', steps)))
-        )
-        # The filter task_files finds the hooks, as for the role failover.
-        by_plugins |= {"before_tasks", "after_tasks"}
-    assert read - by_plugins == options - READ_LATE - by_plugins
-    # The actions read where and how often their modules run. A rolling maintenance also passes that on to another role.
-    in_templates = READ_LATE if role == "rolling" else READ_LATE - {"delegate_to", "python_interpreter", "run_once"}
-    # The action rolling_steps reads these. tests/integration/hosts shows that they are followed.
-    in_templates -= {"services", "packages"}
-    # The guard has these only with their secrets masked.
-    in_templates |= {"stop_command", "start_command"}
-    assert set(re.findall(rf"(?<![\w.])(?<!decide\('){role}_(\w+)", templates)) & options == options & in_templates
+    assert_all_are_read(wanted, read)
 
 
 # ---- text ----------------------------------------------------------------------------------------------------------

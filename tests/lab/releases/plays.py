@@ -72,11 +72,8 @@ def variables_read(ended: PlayOutcome) -> dict[str, dict[str, str]]:
     return {line.split()[0]: dict(re.findall(r" (\w+)=(\S*)", line)) for line in ended.shown("READ")}
 
 
-# ---- the table: every role meets the keywords of a play --------------------------------------------------------------
+# ---- a role meets a keyword of a play --------------------------------------------------------------------------------
 
-FORMS = ("roles", "import_role", "include_role")
-SERIALS = (1, 2, 0)
-KEYWORDS = ("when", "ignore_errors", "rescue", "tags", "run_once", "delegate_to", "free", "check", "two")
 OPTIONS: dict[str, dict[str, Any]] = {
     "failover": {"failover_avoid": LEAVE},
     "drain": {"drain_hosts": LEAVE},
@@ -102,32 +99,14 @@ SHUT_GATES: dict[str, dict[str, Any]] = {
     "drill": {"drill_confirm": True},
 }
 MOVING, CHECKING = ("failover", "drain"), ("precheck", "postcheck")
-PATCHING_ROWS = [
-    (
-        role,
-        keyword,
-        # A play's roles cannot stand in a block.
-        FORMS[1 + row % 2 if keyword == "rescue" else (row + column) % 3],
-        SERIALS[(row + column + column // 3 + 1) % 3],
-    )
-    for row, role in enumerate((*MOVING, *CHECKING))
-    for column, keyword in enumerate(KEYWORDS)
-]
-OTHER_ROWS = [
-    (role, keyword, FORMS[1 + column % 2], 0)
-    for role in OPTIONS
-    if role not in (*MOVING, *CHECKING)
-    for column, keyword in enumerate(KEYWORDS)
-]
 
 
-def _of_the_table(role: str, keyword: str, form: str, serial: int) -> UserPlay:
+def play_with_keyword(role: str, keyword: str, form: str, serial: int = 0) -> UserPlay:
     """A role on the first two hosts of east, and with the keyword `two` of west, too."""
     # A check that passes would not show that it has run.
     is_shut = role not in MOVING or keyword in ("ignore_errors", "rescue")
-    gated = "west" if role in CHECKING and keyword == "two" else "all"
     files = {"group_vars/all/options.json": OPTIONS[role]}
-    files |= {f"group_vars/{gated}/shut.json": SHUT_GATES[role]} if is_shut else {}
+    files |= {"group_vars/all/shut.json": SHUT_GATES[role]} if is_shut else {}
     by_keyword: dict[str, dict[str, Any]] = {
         "when": {"when": "inventory_hostname == 'east2'"},
         "tags": {"tags": ["patch"]},
@@ -149,8 +128,6 @@ def _of_the_table(role: str, keyword: str, form: str, serial: int) -> UserPlay:
         made |= {"roles": [{"role": f"redis_ha.sentinel.{role}", **keywords}], "tasks": made["tasks"][1:]}
     return UserPlay([made], "--tags patch" if keyword == "tags" else "", files)
 
-
-TABLE = {f"{row[0]} with {row[1]}": _of_the_table(*row) for row in (*PATCHING_ROWS, *OTHER_ROWS)}
 
 # ---- further plays of users ------------------------------------------------------------------------------------------
 

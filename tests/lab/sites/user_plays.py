@@ -9,7 +9,7 @@ import json
 import re
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
@@ -45,14 +45,23 @@ class PlayOutcome:
 
     Attributes:
         text: The output, on one line.
-        went_on: For each host that has reached `NEXT`, the role of its node then.
         moves: How often a node was promoted. A move counts once if it had to correct Sentinel's choice, as on a busy machine.
     """
 
     status: int
     text: str
-    went_on: dict[str, str]
     moves: int
+
+    @property
+    def went_on(self) -> dict[str, str]:
+        """For each host that has reached `NEXT`, the role of its node then."""
+        return dict(re.findall(r'"msg": "NEXT (\S+) (\w+)', self.text))
+
+    def of_play(self, name: str) -> PlayOutcome:
+        """The outcome with only the output of the play of this name. So one run can hold a play for each case."""
+        batches = [part for part in self.text.split("PLAY [") if part.startswith(f"{name}] ")]
+        assert batches, f"no play {name} has run"
+        return replace(self, text=" ".join(batches))
 
     def shown(self, label: str) -> list[str]:
         """The words that a task has printed behind a label, for each host."""
@@ -86,9 +95,8 @@ class UserProject:
         print(output)
         is_release = "ANSIBLE_COLLECTIONS_PATH" in environment
         assert is_release or not re.search(r"template error|<< error|has no attribute|Traceback", output), output
-        went_on = dict(re.findall(r'"msg": "NEXT (\S+) (\w+)', output))
         corrected = len(re.findall(r"^ +[\d.]+ s +settle .* it is moved again$", output, re.MULTILINE))
-        return PlayOutcome(status, " ".join(output.split()), went_on, self._promotions() - before - corrected)
+        return PlayOutcome(status, " ".join(output.split()), self._promotions() - before - corrected)
 
     def _promotions(self) -> int:
         nodes = (*self.east.nodes(), *self.west.nodes())

@@ -68,6 +68,7 @@ def test_role_variables_are_normalized_like_module_options():
         "timeout": 30.0,
         "target": "c:7",
     }
+    assert options(failover_save_roles="t")["save_roles"] is True
     assert options("drain", drain_hosts="a", drain_targets={"m ": "b 7"})["targets"] == {"m": "b:7"}
 
 
