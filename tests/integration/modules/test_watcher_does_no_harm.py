@@ -139,7 +139,10 @@ def test_finding_outlasts_the_old_master_and_the_lock(has_lock):
                 watch.unlock()
             node.restart()
             deployment.wait_for(lambda: "was_master" in Path(watch.file).read_text(), 30, "the finding")
-            if not has_lock:
+            if has_lock:
+                await_looks(deployment, node)
+                assert watch.is_running
+            else:
                 deployment.wait_for(lambda: not watch.is_running, 60, "the watcher to end")
             assert watch.verify()["returns"] == {node.address: "was_master"}
 
