@@ -59,7 +59,8 @@ def set_up(workspace: Workspace, awx: FakeAwx, **more: Any) -> PlaybookRun:
     return run
 
 
-@pytest.mark.parametrize("awx", ["/api/", "/api/controller/"], indirect=True)
+# The other tests have the usual prefix of the API.
+@pytest.mark.parametrize("awx", ["/api/controller/"], indirect=True)
 def test_documented_setup_command_creates_awx_objects_for_one_deployment(awx: FakeAwx, workspace: Workspace) -> None:
     status, by_hand = awx.named("job_templates")["Sentinel status"], [awx.named("credentials")["Root"]["id"]]
     awx.belonging[status["url"], "credentials"] = list(by_hand)

@@ -65,14 +65,12 @@ SET_UPS = {
             "report_name": "CHG1-{{ redis_ha_master_name }}",
         },
     ),
-    "hooks": SetUp(
-        f"{PLAYBOOK}failover -e target=redis2 -e failover_after_tasks=$PWD/site/hook.yml -e ticket={FOREIGN}",
+    "hooks, a delegate and another strategy": SetUp(
+        f"ANSIBLE_STRATEGY=free {PLAYBOOK}failover -e target=redis2 -e failover_after_tasks=$PWD/site/hook.yml -e ticket={FOREIGN}",
+        variables={"redis_ha_delegate_to": "redis3"},
         files={"hook.yml": HOOK},
     ),
-    "become": own_play(become=True, become_method="su"),
-    "batches": own_play(serial=2),
-    "another strategy": SetUp(f"ANSIBLE_STRATEGY=free {PLAYBOOK}failover -e target=redis2"),
-    "a delegate": SetUp(f"{PLAYBOOK}failover -e target=redis2", variables={"redis_ha_delegate_to": "redis3"}),
+    "become and batches": own_play(become=True, become_method="su", serial=2),
     "a limit to the controller": SetUp(
         f"{PLAYBOOK}failover -i site/controller.yml --limit localhost -e target=redis2",
         files={"controller.yml": {"all": {"hosts": {"localhost": {"ansible_connection": "local"}}}}},

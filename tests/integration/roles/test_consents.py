@@ -140,7 +140,8 @@ def test_run_fails_back_to_a_master_that_never_saved(play, playbook, option):
     with only_replicas_save() as deployment:
         deployment.ask_every_second()
         master = deployment.master()
-        run = play(playbook, deployment, **{option: True})
+        only = {"rolling_hosts": master.host} if playbook == "rolling_maintenance" else {}
+        run = play(playbook, deployment, **only, **{option: True})
         assert (run.succeeded, deployment.master()) == (True, master), run.stdout
         assert master.command("INFO")["sync_partial_ok"] + master.command("INFO")["sync_full"] > 2
 

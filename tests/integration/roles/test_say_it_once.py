@@ -71,19 +71,6 @@ def test_avoiding_the_only_host_suggests_a_target_that_works(deployment: Deploym
     assert deployment.master().address == target
 
 
-def test_unwritable_files_are_found_beforehand_and_reported_once(deployment: Deployment, workspace: Workspace) -> None:
-    deployment.wait_ready()
-    with unwritable_files(deployment):
-        before = workspace.run("precheck.yml", options(deployment, precheck_check_config_writable=True))
-        run = workspace.run("failover.yml", options(deployment))
-    assert (before.message.count("node_config_writable"), "The same applies to" in before.message) == (1, True)
-    assert "outcome   incomplete (error code left_to_do)" in run.stdout
-    assert "timed out" not in run.stdout
-    assert all(node.address in run.message for node in deployment.nodes())
-    # Ansible itself prints each failure twice.
-    assert 1 <= run.stdout.count("Is a directory") <= 2, run.stdout
-
-
 UNKNOWN = ({"master_name": "mymastr"}, "'mymastr'", "master_unknown")
 # test_failover.py has the failed pre-check and the unknown master of that playbook.
 REFUSALS = [

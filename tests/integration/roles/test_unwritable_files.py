@@ -18,39 +18,28 @@ from lab.runners.playbooks import Workspace
 from lab.sites.host_maintenance import DowntimeTracker, Restarter, managed_inventory, shorten_sentinel_info_period
 
 
-def test_playbook_fails_on_unwritable_configs_unless_rewrite_config_is_false(
+def test_unwritable_configs_fail_the_playbook_with_one_report_and_the_printed_failback_works(
     deployment: Deployment, workspace: Workspace
 ) -> None:
-    asked = {"sentinels": deployment.sentinel_addresses[0], "master_name": "mymaster"}
+    old = deployment.master()
     with unwritable_files(deployment):
-        failed = workspace.run("failover.yml", asked)
+        failed = workspace.run(
+            "redis_ha.sentinel.failover", {"sentinels": deployment.sentinel_addresses[0], "master_name": "mymaster"}
+        )
         deployment.wait_ready()
-        green = workspace.run("failover.yml", {**asked, "failover_rewrite_config": False})
+        status, back = workspace.type(re.findall(r"^failback +(.*?)\r?$", failed.stdout, re.MULTILINE)[0])
     summary = failed.artifacts["redis_ha_failover"]
     assert not failed.succeeded
     assert (summary["outcome"], summary["error"], summary["lossless"]) == ("incomplete", "left_to_do", True)
     assert "rewrite_config" in summary["remedy"]
-    assert "The post-check passed later" not in failed.stdout
-    assert green.succeeded, green.stdout
-    assert "rewrite_config is false" in green.stdout
-
-
-def test_summary_names_unwritable_configs_and_printed_failback_works(
-    deployment: Deployment, workspace: Workspace
-) -> None:
-    deployment.wait_ready()
-    old = deployment.master()
-    with unwritable_files(deployment):
-        status, output = workspace.type(
-            f"ansible-playbook redis_ha.sentinel.failover -e sentinels={deployment.sentinel_addresses[0]}"
-            " -e master_name=mymaster"
-        )
-        (headline,) = re.findall(r"^mymaster was moved .*", output, re.MULTILINE)
-        assert (status, "outcome   incomplete" in output) == (2, True), output
-        assert all(words in headline for words in ("cannot rewrite", "rewrite_config=false", "--loadmodule")), headline
-        deployment.wait_ready()
-        status, output = workspace.type(re.findall(r"^failback +(.*)", output, re.MULTILINE)[0])
-    assert (status, deployment.master()) == (0, old), output
+    assert "outcome   incomplete (error code left_to_do)" in failed.stdout
+    assert not re.search("The post-check passed later|timed out", failed.stdout)
+    assert all(node.address in failed.message for node in deployment.nodes())
+    # Ansible itself prints each failure twice.
+    assert 1 <= failed.stdout.count("Is a directory") <= 2, failed.stdout
+    (headline,) = re.findall(r"^mymaster was moved .*", failed.stdout, re.MULTILINE)
+    assert all(words in headline for words in ("cannot rewrite", "rewrite_config=false", "--loadmodule")), headline
+    assert (status, deployment.master(), "rewrite_config is false" in back) == (0, old, True), back
 
 
 def test_printed_failback_keeps_config_rewrite_when_some_configs_are_writable(deployment: Deployment) -> None:
@@ -78,7 +67,11 @@ def test_rolling_maintenance_on_read_only_files_warns_and_loses_no_write(is_reme
         for node in () if is_remedied or os.geteuid() else three.nodes():
             node.config_path.symlink_to(node.config_path.rename(node.config_path.with_name("linked.conf")))
         inventory, environment = managed_inventory(tmp_path, three, restarter.url)
-        given = {"sentinels": three.sentinel_addresses, "rolling_maintenance_tasks": "restart"}
+        given = {
+            "sentinels": three.sentinel_addresses,
+            "rolling_maintenance_tasks": "restart",
+            "rolling_hosts": "redis-1",
+        }
         run = workspace.run(
             "redis_ha.sentinel.rolling_maintenance",
             given,
@@ -100,8 +93,6 @@ def test_rolling_maintenance_on_read_only_files_warns_and_loses_no_write(is_reme
 
 def test_precheck_playbook_stops_on_read_only_files_if_asked_to_test_them(workspace):
     with Deployment() as deployment, read_only_files(deployment, LAYOUTS[0]):
-        status, output = workspace.type(
-            f"ansible-playbook redis_ha.sentinel.precheck -e sentinels={deployment.sentinel_addresses[0]}"
-            " -e master_name=mymaster -e precheck_check_config_writable=true"
-        )
-    assert (status, "node_config_writable" in output) == (2, True), output
+        given = {"sentinels": deployment.sentinel_addresses[0], "master_name": "mymaster"}
+        message = workspace.run("precheck.yml", {**given, "precheck_check_config_writable": True}).message
+    assert (message.count("node_config_writable"), "The same applies to" in message) == (1, True), message
