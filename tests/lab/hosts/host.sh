@@ -51,6 +51,10 @@ make_disk() {
   printf '127.0.0.1 localhost\n127.0.1.1 %s\n' "$name" >"$folder/root/etc/hosts"
   tr -d - </proc/sys/kernel/random/uuid >"$folder/root/etc/machine-id"
   rm -f "$folder/root/var/lib/dbus/machine-id"
+  # An engine's folder is a file system of its own. If the host mounted that itself, a reboot would erase the containers.
+  awk '$3 == "tmpfs" { print $2 }' "$folder/root/etc/fstab" | while read -r path; do
+    mount -t tmpfs -o mode=711 tmpfs "$folder/root$path"
+  done
 }
 
 plug_in() {
