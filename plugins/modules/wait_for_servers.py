@@ -175,6 +175,7 @@ from ..module_utils._wait.servers import (
     missing,
     no_sentinel,
     progress_token,
+    run_ids,
 )
 
 PASSING = ("unreachable", "clients")
@@ -244,6 +245,7 @@ def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     ]
     is_changed = watched.pop("changed", False) or bool(demoted)
     found = {"changed": is_changed, "second_masters": [str(node) for _name, node, _master in strays]}
+    found |= run_ids(snapshots, rows)
     return {**seen(snapshots, [*demoted, *rows]), **found, **watched, **({ATTEMPTS: samples} if samples else {})}
 
 

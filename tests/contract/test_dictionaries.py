@@ -183,4 +183,4 @@ def test_each_word_that_a_script_prints_has_a_field(script, kind, others):
 @pytest.mark.parametrize("kind", [look.Facts, containers.Container, why.Seen])
 def test_module_that_asks_a_host_names_each_field_of_its_answer(kind):
     source = "".join(path.read_text() for path in (ROLES.parent / "plugins/module_utils/_host").glob("*.py"))
-    assert set(re.findall(r'"([a-z_]+)"', source)) >= set(kind.__annotations__) - {"guest"}
+    assert set(re.findall(r'"([a-z_]+)"', source)) >= set(kind.__annotations__) - {"guest", "fellow"}

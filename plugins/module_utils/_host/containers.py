@@ -57,6 +57,31 @@ def aliases(container: Inspected) -> List[str]:
     return [it for it in found if it]
 
 
+def mounts(machine: Machine, container: Inspected) -> Dict[str, str]:
+    """Return the source of each mount by its path in the container. That of a tmpfs is empty."""
+    found = {it["Destination"]: it.get("Source") or "" for it in container.get("Mounts") or ()}
+    return {place: source and machine.real_path(source) for place, source in found.items()}
+
+
+def addresses(container: Inspected) -> List[str]:
+    """Return the IP addresses that a container has, each with the length of its network's prefix."""
+    networks = (container["NetworkSettings"].get("Networks") or {}).values()
+    keys = (("IPAddress", "IPPrefixLen"), ("GlobalIPv6Address", "GlobalIPv6PrefixLen"))
+    return [f"{it[address]}/{it[length]}" for it in networks for address, length in keys if it.get(address)]
+
+
+def ended_starts(machine: Machine, container: str, since_s: int) -> int:
+    """Return how often a container has started since then, and has ended again. Its restart count is older than that."""
+    engine, _slash, name = container.partition("/")
+    until = "--stream=false" if engine == "podman" else f"--until={machine.now_s():.3f}"
+    options = (f"--since={since_s}", until, f"--filter=container={name}", "--format={{json .}}")
+    events = map(json.loads, machine.ask(engine, "events", *options, timeout_s=ENGINE_TIMEOUT_S).splitlines())
+    # Docker's filter also passes longer names.
+    own = (it for it in events if name == (it.get("Name") or it["Actor"]["Attributes"].get("name")))
+    kinds = [kind for kind in (it.get("Action") or it["Status"] for it in own) if kind in ("start", "die", "died")]
+    return sum(earlier == "start" != later for earlier, later in zip(kinds, kinds[1:]))
+
+
 def describe(machine: Machine, processes: Processes, container: Inspected) -> Dict[str, Any]:
     """Return the fields of the controller's ``Container``, apart from those about units."""
     host_config, labels = container["HostConfig"], container["Config"].get("Labels") or {}
@@ -68,7 +93,6 @@ def describe(machine: Machine, processes: Processes, container: Inspected) -> Di
         "id": container["Id"],
         "pid": str(container["State"]["Pid"]),
         "network": host_config.get("NetworkMode"),
-        "policy": (host_config.get("RestartPolicy") or {}).get("Name"),
         "removes": host_config.get("AutoRemove"),
         "alias": aliases(container),
         "published": [
@@ -76,10 +100,7 @@ def describe(machine: Machine, processes: Processes, container: Inspected) -> Di
             for inner, bindings in (container["NetworkSettings"].get("Ports") or {}).items()
             for it in bindings or ()
         ],
-        "mount": {
-            it["Destination"]: it.get("Source") and machine.real_path(it["Source"])
-            for it in container.get("Mounts") or ()
-        },
+        "mount": mounts(machine, container),
         "manager": next((name for label, name in _MANAGER_BY_LABEL.items() if label in labels), ""),
         "server": [{"pid": it.pid, "own_pid": it.own_pid, "ports": ports_of(machine, it)} for it in servers],
         "other": [it.name for it in inside if it not in servers],

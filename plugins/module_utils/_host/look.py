@@ -10,12 +10,12 @@ import os
 import re
 from typing import Any, Dict, List, Sequence
 
-from . import containers
+from .containers import Inspected, describe, inspect, running_containers, unlisted_runners
 from .machine import Machine
-from .owners import owner_of
+from .owners import Owners, is_engine, read_client
 from .packages import package_facts
 from .processes import Processes
-from .units import Units, is_stopped, name_of
+from .units import Units, is_changed, is_stopped, name_of
 
 _DELETED = " (deleted)"
 
@@ -37,8 +37,9 @@ class _Survey:
         self.facts.setdefault(fact, {})[name] = value
 
     def server(self, pid: str) -> None:
-        name = self.processes.servers[pid].unit
-        self.list("by_hand", pid, not name and "/init.scope\n" in self.machine.read("/proc/1/cgroup"))
+        process = self.processes.servers[pid]
+        name, has_systemd = process.unit, "/init.scope\n" in self.machine.read("/proc/1/cgroup")
+        self.list("by_hand", pid, process.is_in_session or (has_systemd and not name))
         if name and self.units[name].get("LoadState") == "loaded":
             self.map("within", pid, name)
             self.service(name)
@@ -61,7 +62,7 @@ class _Survey:
         is_new = name not in self._asked
         self._asked.append(name)
         if is_new and "/" in name:
-            self.list("service", name, containers.inspect(self.machine, *name.split("/", 1)))
+            self.list("service", name, inspect(self.machine, *name.split("/", 1)))
         elif is_new and self._exists(name):
             self.list("service", name)
             self._unit(name)
@@ -85,7 +86,7 @@ class _Survey:
             if it.pid in self.processes.servers and not {it.pid, it.own_pid} & set(self.pids):
                 self.map("other", name, it.own_pid)
         self.list("stopped", name, is_stopped(unit))
-        self.list("changed", name, unit.get("NeedDaemonReload") == "yes")
+        self.list("changed", name, is_changed(unit))
         if not self.units.starts_at_boot(name):
             self.map("disabled", name, unit["UnitFileState"])
         dependents = self.units.dependents(name)
@@ -104,16 +105,30 @@ class _Survey:
             self.list("replaced", name, self.machine.link(f"/proc/{main}/exe").endswith(_DELETED) and not has_policy)
 
     def containers(self) -> None:
-        self.facts["elsewhere"] = containers.unlisted_runners(self.processes)
-        running = containers.running_containers(self.machine)
-        main_pids = {name_of(it): it["MainPID"] for it in self.units.show("*.service")} if running else {}
-        self.facts["container"] = []
-        for it in running:
-            described = containers.describe(self.machine, self.processes, it)
-            described["owner"] = owner_of(it, self.processes, main_pids)
-            if described["owner"] and described["server"]:
-                self.service(described["owner"])
-            self.facts["container"].append(described)
+        self.facts["elsewhere"] = unlisted_runners(self.processes)
+        running = running_containers(self.machine)
+        if not running:
+            return
+        engines = filter(is_engine, self.processes.by_pid.values())
+        clients = [read_client(it, self.machine.link(f"/proc/{it.pid}/cwd")) for it in engines]
+        failures = len(self.machine.unanswered)
+        services = {name_of(it): it for it in self.units.show("*.service")}
+        if len(self.machine.unanswered) > failures:
+            # Without the units, each container would seem to have no owner.
+            return
+        owners = Owners(running, self.processes, [it for it in clients if it], services)
+        self.facts["container"] = [self._container(it, owners) for it in running]
+
+    def _container(self, container: Inspected, owners: Owners) -> Dict[str, Any]:
+        found = {**describe(self.machine, self.processes, container), **owners.of(container)}
+        if found["server"] and found.get("owner"):
+            self.service(found["owner"])
+        policy = (container["HostConfig"].get("RestartPolicy") or {}).get("Name")
+        found["starts_at_boot"] = policy in ("always", "unless-stopped")
+        if found["starts_at_boot"] and container["container"].startswith("podman/"):
+            # Podman has no daemon. It leaves that to a unit, which is not enabled by default.
+            found["starts_at_boot"] = self.units.starts_at_boot("podman-restart")
+        return found
 
 
 def look(
@@ -139,5 +154,8 @@ def look(
     paths = {pid: machine.link(f"/proc/{pid}/exe").replace(_DELETED, "") for pid in programs if pid in servers}
     if paths or owners or packages:
         survey.facts.update(package_facts(machine, {pid: it for pid, it in paths.items() if it}, owners, packages))
+    survey.facts["process"] = [
+        {"pid": it.pid, "own_pid": it.own_pid, "ports": [it.title_port]} for it in servers.values()
+    ]
     login = {"address": machine.run("hostname", "-I").out.split(), "user": machine.user(), "tty": machine.has_tty()}
     return {**survey.facts, **login, "unanswered": machine.unanswered}

@@ -16,7 +16,8 @@ from typing import Any, Callable, List, NamedTuple, Tuple
 from .secrets import without_secrets
 
 ENGINE_TIMEOUT_S = 20
-LOG_LINES = 300
+LOG_LINES = 20_000
+"""A crash report comes after its headline, and has several hundred lines and one for each client."""
 _TIMED_OUT, _NOT_INSTALLED = 124, 127
 
 
@@ -95,6 +96,10 @@ class Machine:
 
     def now_s(self) -> float:
         return time.time()
+
+    def zone_s(self) -> int:
+        """Return how far the host's time is ahead of UTC."""
+        return time.localtime().tm_gmtoff
 
     def user(self) -> str:
         """Return the name of the user; empty for root."""

@@ -1,22 +1,155 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which unit of systemd owns a container.
+"""Which unit of systemd runs a container.
+
+That matters because a unit notices when its container stops, and its ``ExecStop`` often deletes the container.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
 
+import os
 import re
-from typing import Mapping
+from typing import Any, Dict, List, Mapping, NamedTuple, Optional, Sequence, Set
 
 from .containers import Inspected
-from .processes import Processes
+from .processes import Process, Processes
+from .units import Properties
+
+_ENGINE = re.compile(r"(docker|podman)(-compose)?")
+_RUNS, _WATCHES = ("run", "start", "up"), ("attach", "wait", "logs")
+_OTHER_VERBS = ("exec", "events", "stats", "build", "pull", "cp", "stop", "restart", "inspect", "system")
+_SCRIPT_PARTS = ("sh", "bash", "dash", "ash", "ksh", "zsh", "sudo", "flock", "sleep", "tee", "cat", "logger")
+_PROJECT, _FOLDER = "com.docker.compose.project", "com.docker.compose.project.working_dir"
 
 
-def owner_of(container: Inspected, processes: Processes, main_pids: Mapping[str, str]) -> str:
-    """Return the unit whose main process is the container's conmon, or the command that runs the container."""
-    command = rf" (run .*--name[= ]|start( .*)? ){re.escape(container['Name'].lstrip('/'))} "
-    conmons = [it for it in list(processes.lineage(str(container["State"]["Pid"])))[1:2] if it.name == "conmon"]
-    clients = [it for it in processes.by_pid.values() if it.name in ("docker", "podman")]
-    clients = [it for it in clients if re.search(command, " ".join([*it.words, ""]))]
-    return next((it.unit for it in conmons + clients if main_pids.get(it.unit) == it.pid), "")
+class Client(NamedTuple):
+    """A command of an engine or of Compose that stays attached to containers, and the folder in which it runs."""
+
+    unit: str
+    folder: str
+    is_compose: bool
+    options: List[str]
+    verb: str
+    arguments: List[str]
+
+
+def _program(process: Process) -> str:
+    """Return the name of a process's program. The first version of Compose is a script of Python."""
+    names = [os.path.basename(word) for word in process.words[:2]]
+    return names[-1] if names[0].startswith("python") else names[0]
+
+
+def is_engine(process: Process) -> bool:
+    return bool(_ENGINE.fullmatch(_program(process)))
+
+
+def read_client(process: Process, folder: str) -> Optional[Client]:
+    """Read the command line of an engine. Return ``None`` unless it is attached to containers, and runs in a unit."""
+    words = [part for word in process.words[1:] for part in (word.split("=", 1) if word[:2] == "--" else [word])]
+    at = next((n for n, word in enumerate(words) if word in (*_RUNS, *_WATCHES, *_OTHER_VERBS)), None)
+    if at is None or words[at] in _OTHER_VERBS or not process.unit or process.is_in_session:
+        return None
+    is_compose = _program(process).endswith("compose") or "compose" in words[:at]
+    # That command of Compose starts a container of its own.
+    if is_compose and words[at] == "run":
+        return None
+    return Client(process.unit, folder, is_compose, words[:at], words[at], words[at + 1 :])
+
+
+def _values(words: Sequence[str], *options: str) -> List[str]:
+    return [value for option, value in zip(words, words[1:]) if option in options]
+
+
+def _label(container: Inspected, name: str) -> str:
+    return str((container["Config"].get("Labels") or {}).get(name, ""))
+
+
+def _names(client: Client, container: Inspected) -> bool:
+    """Return whether a client's command line is about this container."""
+    if client.is_compose:
+        return bool(_label(container, _PROJECT)) and _names_project(client, container)
+    named = _values(client.arguments, "--name")[:1] if client.verb == "run" else client.arguments
+    return any(
+        it == container["Name"].lstrip("/") or (len(it) >= 12 and container["Id"].startswith(it)) for it in named
+    )
+
+
+def _names_project(client: Client, container: Inspected) -> bool:
+    project = _values(client.options, "-p", "--project-name")
+    if project:
+        return project[-1] == _label(container, _PROJECT)
+    files = _values(client.options, "-f", "--file")
+    folders = [*_values(client.options, "--project-directory"), *map(os.path.dirname, files), ""]
+    return os.path.normpath(os.path.join(client.folder, folders[0])) == _label(container, _FOLDER)
+
+
+class Owners:
+    """Tells which units run the containers of a host.
+
+    Args:
+        containers: All containers that run.
+        processes: The processes of the host.
+        clients: Those of them that are attached to containers.
+        units: All services of systemd, by name.
+    """
+
+    def __init__(
+        self,
+        containers: Sequence[Inspected],
+        processes: Processes,
+        clients: Sequence[Client],
+        units: Mapping[str, Properties],
+    ) -> None:
+        self._processes, self._units = processes, units
+        self._clients = [it for it in clients if it.unit in units]
+        self._strays = [it for it in self._clients if not any(_names(it, container) for container in containers)]
+        self._containers = containers
+
+    def of(self, container: Inspected) -> Dict[str, Any]:
+        """Return the fields ``owner``, ``outlives_it`` and ``suspect`` of the controller's ``Container``."""
+        first = self._processes.by_pid.get(str(container["State"]["Pid"]))
+        conmon = self._processes.by_pid.get(first.parent) if first else None
+        for name, unit in self._units.items():
+            # The control group does not tell: that of a conmon is older than a unit that has adopted the container.
+            if conmon and conmon.name == "conmon" and unit.get("MainPID") == conmon.pid:
+                return {"owner": name}
+        clients = [it for it in self._clients if _names(it, container)]
+        running = {it.unit for it in clients if it.verb in _RUNS}
+        if len(running) == 1 and self._runs_only_containers(*running):
+            outlives_it = all(self._outlives(it, container) for it in clients if it.verb in _RUNS)
+            return {"owner": running.pop(), "outlives_it": outlives_it}
+        return {"suspect": sorted(running or self._suspects(container, clients))}
+
+    def _runs_only_containers(self, name: str) -> bool:
+        """Return whether a unit has nothing but engines, and scripts around them. A supervisor has more."""
+
+        def is_of_engine(process: Process) -> bool:
+            return any(is_engine(it) or it.name == "conmon" for it in self._processes.lineage(process.pid))
+
+        main = self._processes.by_pid.get(self._units[name].get("MainPID", ""))
+        programs = {_program(it) for it in self._processes.in_unit(name) if not is_of_engine(it)}
+        # A process that has just ended has no program.
+        return bool(main and is_engine(main)) or programs <= {"", *_SCRIPT_PARTS}
+
+    def _outlives(self, client: Client, container: Inspected) -> bool:
+        """Return whether a client goes on when a container stops. Compose ends only with the last one of its project."""
+        others = [it for it in self._containers if it is not container and it["State"]["Pid"] and _names(client, it)]
+        services = {_label(it, "com.docker.compose.service") for it in (container, *others)}
+        is_strict = any(it.startswith(("--abort-on", "--exit-code-from")) or it in services for it in client.arguments)
+        return client.is_compose and bool(others) and not is_strict
+
+    def _suspects(self, container: Inspected, clients: Sequence[Client]) -> Set[str]:
+        """Return the units that may act when a container stops, although none is seen to run it."""
+        # A unit that only passes on the log has no command for its stop.
+        found = {it.unit for it in clients if any(map(self._units[it.unit].get, ("ExecStop", "ExecStopPost")))}
+        for it in self._strays:
+            is_unnamed = it.verb == "run" and "--name" not in it.arguments
+            if is_unnamed and container["Config"].get("AttachStdout") and container["Config"]["Image"] in it.arguments:
+                found.add(it.unit)
+            # The environment may name its project.
+            if it.is_compose and it.verb in _RUNS and _label(container, _PROJECT):
+                found.add(it.unit)
+        # Podman notes the unit that has created a container, as that of a Quadlet with a pod.
+        creator = _label(container, "PODMAN_SYSTEMD_UNIT").rpartition(".")[0]
+        return found | ({creator} if self._units.get(creator, {}).get("MainPID", "0") != "0" else set())

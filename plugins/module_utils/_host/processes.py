@@ -33,6 +33,11 @@ class Process(NamedTuple):
         return found.group(1) if found else ""
 
     @property
+    def is_in_session(self) -> bool:
+        """Return whether it was started in a login session. Without pam_systemd, those stay in the unit of the login."""
+        return bool(re.fullmatch(r"sshd?(@.*)?|(serial-|console-)?getty(@.*)?|user@\d+", self.unit))
+
+    @property
     def is_in_container(self) -> bool:
         return bool(re.search(r"(docker|libpod)[-/][0-9a-f]{64}|libpod-payload", self.cgroup))
 

@@ -24,14 +24,21 @@ _COMPLAINT = (
     r"|Neither a valid executable name nor an absolute path"
 )
 _HIDDEN = (
+    (r"://.*@", "://(hidden)@"),
+    # A unit or a shell splits a password at a $, a ; or a space, and complains about the rest.
     (r"(evaluates to an empty string):.*", r"\1"),
-    (r"""(^|[^A-Za-z])['"].*['"]""", r"\1(hidden)"),
-    (r"""(^|[^A-Za-z])['"].*""", r"\1(hidden)"),
+    (
+        r"^(\S+: (?:line )?\d+: )(?!(?:exec: )?(?:/[a-z]+/|redis|valkey))(?:.*(: (?:command )?not found)$|.*)",
+        r"\1(hidden)\2",
+    ),
+    (r"(unknown (?:shorthand )?flag).*", r"\1 (hidden)"),
+    (r"(library/|access denied for |repository name )(?!redis|valkey|must ).*", r"\1(hidden)"),
+    (r"""(^|[^A-Za-z])['"`].*['"`]""", r"\1(hidden)"),
+    (r"""(^|[^A-Za-z])['"`].*""", r"\1(hidden)"),
     # A wrapper may echo its command.
     (r"(requirepass|masterauth|primaryauth|-pass|--user| -a)[ =].*", r"\1 (hidden)"),
-    (r"((PASS|AUTH|KEY|SECRET|TOKEN)[A-Z_]*)=.*", r"\1 (hidden)"),
+    (r"(?i)((PASS|AUTH|KEY|SECRET|TOKEN)[A-Z_]*)=.*", r"\1 (hidden)"),
     (r"[0-9a-fA-F]{64}", "(hidden)"),
-    (r"://[^/ ]*@", "://(hidden)@"),
 )
 
 
@@ -41,12 +48,12 @@ def without_secrets(line: str) -> str:
         # Redis repeats a bad line of its configuration.
         directive = re.match(_DIRECTIVE, line[len(">>> '") :])
         return f"that line sets {directive.group()}" if directive else ""
-    of_unit = re.match(rf"/[^ :]*\.(service|conf):\d+:( ({_COMPLAINT}))?", line)
+    of_unit = re.match(rf"\[?/[^ :]*\.(service|conf):\d+[]:]( ({_COMPLAINT}))?", line)
     if of_unit:
         return f"{of_unit.group()} (hidden)"
     # Paths explain much, but in a bad ACL rule anything may be a password.
     if not re.search("[Uu]ser|ACL", line):
-        line = re.sub(r"'(/[A-Za-z0-9_./@-]*|yes|no)'", r"\1", line)
+        line = re.sub(r"(?<= )'(/[a-z]+(/[\w./@-]*)?|yes|no)'(?=[ :.,]|$)", r"\1", line)
     for pattern, replacement in _HIDDEN:
         line = re.sub(pattern, replacement, line)
     return line

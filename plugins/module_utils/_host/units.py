@@ -29,6 +29,15 @@ def is_stopped(unit: Properties) -> bool:
     return unit.get("ActiveState") in ("inactive", "failed") or unit.get("SubState", "").startswith("auto-restart")
 
 
+def is_changed(unit: Properties) -> bool:
+    """Return whether a unit's files may have changed since systemd read them, or have to.
+
+    systemd does not watch all the files from which a generator makes a unit, such as the drop-ins of a Quadlet.
+    """
+    is_generated = unit.get("UnitFileState") == "generated" and "/init.d/" not in unit.get("SourcePath", "")
+    return is_generated or unit.get("NeedDaemonReload") == "yes" or unit.get("LoadState") == "bad-setting"
+
+
 class Units:
     """Asks systemd about each unit only once."""
 
@@ -63,7 +72,9 @@ class Units:
         if state in ("", "enabled", "alias") or self[name].get("TriggeredBy"):
             return True
         wanting = self._machine.ask("systemctl", "list-dependencies", "--reverse", "--all", "--plain", "--", name)
-        return "multi-user.target" in wanting.split()
+        targets = {it for it in wanting.split() if it.endswith(".target")}
+        # WantedBy=default.target shows under the real name of that target.
+        return "multi-user.target" in targets or (bool(targets) and self["default.target"].get("Id") in targets)
 
     def dependents(self, name: str) -> List[str]:
         """Return the active services that systemd stops or restarts together with a unit, also through other units."""

@@ -8,48 +8,64 @@ This module is private to the collection redis_ha.sentinel.
 
 import os
 import re
-from typing import Any, Dict, List, Mapping, Sequence
+from typing import Any, Dict, Iterable, List, Mapping, Optional, Sequence
 
 from . import logs
-from .containers import inspect
+from .config import read_settings, source_of
+from .containers import Inspected, addresses, ended_starts, inspect, mounts
 from .machine import LOG_LINES, Machine
 from .processes import listening
 from .units import Properties, Units
 
 
 def why(machine: Machine, age_s: int, servers: Sequence[Mapping[str, Any]]) -> List[Dict[str, Any]]:
-    """Return what the host shows about each server. Only the last ``age_s`` seconds of the logs count."""
-    since_s = int(machine.now_s()) - age_s
-    units, ports = Units(machine), [port for port, _inode in listening(machine)]
-    return [{**_seen(machine, units, it, since_s), "listens": it["port"] in ports} for it in servers]
+    """Return what the host shows about each server. Only the last ``age_s`` seconds of the logs count.
+
+    A server has a ``port``. It may have a ``unit``, a ``container`` with its ``mounts``, and a configuration ``file``.
+    """
+    since_s, units = int(machine.now_s()) - age_s, Units(machine)
+    return [_seen(machine, units, it, since_s) for it in servers]
 
 
 def _seen(machine: Machine, units: Units, server: Mapping[str, Any], since_s: int) -> Dict[str, Any]:
-    service, settings = server["service"], _settings(machine, server["file"])
-    log = settings.get("logfile") and os.path.join(settings.get("dir", "/"), settings["logfile"])
-    engine, _slash, name = service.rpartition("/")
-    seen, printed, written = {}, [], []
-    if engine:
-        seen = _container_standing(inspect(machine, engine, name))
-        printed = machine.last_lines(engine, "logs", "--since", str(since_s), "--tail", str(LOG_LINES), name)
-        written = machine.last_lines(engine, "cp", f"{name}:{log}", "-") if log else []
-    elif service:
-        seen = _unit_standing(units[service])
-        journal = ("journalctl", "-q", "--no-pager", "-o", "cat", "-n", str(LOG_LINES), "--since", f"@{since_s}")
-        printed = machine.last_lines(*journal, "-u", f"{service}.service") if seen else []
-    if log and not engine and machine.written_s(log):
-        written = machine.last_lines("tail", "-n", str(LOG_LINES), "--", log)
-    users = settings.get("aclfile", "")
+    unit, container = server["unit"], server["container"]
+    found = inspect(machine, *container.split("/", 1)) if container else []
+    pids = ["self", *(str(it["State"]["Pid"]) for it in found or ())]
+    seen = _unit_standing(units[unit]) if unit else _container_standing(found) if container else {}
+    seen["listens"] = any(port == server["port"] for pid in pids for port, _inode in listening(machine, pid))
+    seen["address"] = addresses(found[0]) if found else []
+    if container and not seen["listens"]:
+        seen["ended_starts"] = ended_starts(machine, container, since_s)
+    places = mounts(machine, found[0]) if found else server["mounts"] if container else None
+    settings = read_settings(machine, server["file"], places)
+    users = source_of(os.path.join(settings["dir"], settings["aclfile"]), places) if settings.get("aclfile") else ""
     if settings.get("requirepass") and machine.may(users, os.R_OK):
         seen["loses_password"] = not re.search("^user default .*[>#]", machine.read(users), re.M)
-    return {**seen, "said": logs.to_show([*logs.relevant(printed), *logs.relevant(written, since_s)])}
+    printed = _output(machine, unit if "state" in seen else "", container if found else "", since_s)
+    log = settings.get("logfile") and os.path.join(settings["dir"], settings["logfile"])
+    written = _log_file(machine, log, places, container if found else "", since_s) if log else ()
+    return {**seen, "said": logs.to_show([*printed, *written])}
 
 
-def _settings(machine: Machine, file: str) -> Dict[str, str]:
-    own = machine.read(file)
-    parts = [machine.read(it.strip('"')) for it in re.findall(r"^\s*include\s+(\S+)", own, re.M | re.I)]
-    rows = re.findall(r"^[ \t]*(\S+)[ \t]+(.*)", "\n".join([*parts, own]), re.M)
-    return {name.lower(): re.sub("[\"']", "", value).strip() for name, value in rows}
+def _output(machine: Machine, unit: str, container: str, since_s: int) -> Iterable[str]:
+    engine, _slash, name = container.partition("/")
+    if unit:
+        journal = ("journalctl", "-q", "--no-pager", "-o", "cat", "-n", str(LOG_LINES), "--since", f"@{since_s}")
+        return logs.of_output(machine.last_lines(*journal, "-u", f"{unit}.service"))
+    options = ("--since", str(since_s), "--tail", str(LOG_LINES))
+    return logs.of_output(machine.last_lines(engine, "logs", *options, name)) if container else ()
+
+
+def _log_file(
+    machine: Machine, log: str, places: Optional[Mapping[str, str]], container: str, since_s: int
+) -> Iterable[str]:
+    path = source_of(log, places)
+    engine, _slash, name = container.partition("/")
+    if machine.written_s(path):
+        lines = machine.last_lines("tail", "-n", str(LOG_LINES), "--", path)
+        return logs.of_file(lines, since_s, machine.written_s(path), machine.zone_s() if places is None else 0)
+    lines = machine.last_lines(engine, "cp", f"{name}:{log}", "-") if container and not path else []
+    return logs.of_file(lines, since_s, machine.now_s(), 0)
 
 
 def _unit_standing(unit: Properties) -> Dict[str, Any]:
@@ -64,10 +80,10 @@ def _unit_standing(unit: Properties) -> Dict[str, Any]:
     }
 
 
-def _container_standing(found: Any) -> Dict[str, Any]:
+def _container_standing(found: Optional[List[Inspected]]) -> Dict[str, Any]:
     """Say in the words of systemd how a container stands."""
     if not found:
-        return {}
+        return {} if found is None else {"state": "inactive/removed"}
     state = found[0]["State"]
     ended = "failed" if state["ExitCode"] else "inactive"
     result = f"exit status {state['ExitCode']}" if state["ExitCode"] else ""

@@ -28,6 +28,7 @@ from .._state.node_state import CALLED_DOWN, node_state
 from .._state.node_state import SILENT as SILENT_NODE
 from .deadline import Deadline, Verdict, wait_failure_result
 from .replicas import ACCESS_REMEDY, MONITOR_REMEDY, unsettled_master
+from .restart_loops import IS_LOOPING, RUN_IDS, RestartLoops
 
 ERRORS: dict[str, str] = {Verdict.STALLED: "servers_stalled", Verdict.TIMED_OUT: "servers_timeout"}
 
@@ -267,6 +268,13 @@ def progress_token(snapshots: Mapping[str, Snapshot], rows: Sequence[Missing]) -
     )
 
 
+def run_ids(snapshots: Mapping[str, Snapshot], rows: Sequence[Missing]) -> dict[str, Any]:
+    """Return the key ``RUN_IDS`` of a poll, if it awaits a node."""
+    awaited = {row.server for row in rows}
+    found = {str(it.address): it.run_id for snapshot in snapshots.values() for it in snapshot.nodes}
+    return {RUN_IDS: {node: found[node] for node in awaited & set(found)}} if awaited & set(found) else {}
+
+
 # ---- deadline and progress lines ----
 
 
@@ -279,6 +287,17 @@ class ServersWait(Deadline):
         super().__init__(timeout_s, stall_timeout_s, report_interval_s)
         self._told: set[str] = set()
         self._last_line_s = 0.0
+        self._loops = RestartLoops()
+
+    def assess(self, now_s: float, result: Mapping[str, Any]) -> tuple[Verdict, list[str]]:
+        verdict, lines = super().assess(now_s, result)
+        self._loops.note(result.get(RUN_IDS, {}))
+        return Verdict.STALLED if verdict == Verdict.WAIT and self._loops.advice else verdict, lines
+
+    def with_advice(self, failure: Mapping[str, Any]) -> dict[str, Any]:
+        if not (advice := " ".join(self._loops.advice)):
+            return super().with_advice(failure)
+        return {**failure, "msg": advice, "remedy": advice, IS_LOOPING: True}
 
     def _lines(self, now_s: float, result: Mapping[str, Any]) -> list[str]:
         rows = result["missing"]

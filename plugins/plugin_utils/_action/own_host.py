@@ -44,7 +44,7 @@ from .._roles.rolling.look import (
     services_now,
 )
 from .._roles.rolling.readiness import no_package_message
-from .._roles.rolling.restart import Restart, restart_unit
+from .._roles.rolling.restart import Restart, restart_unit, systemd_failure
 from .._roles.window import failure_of
 from .window import WindowAction
 
@@ -108,8 +108,8 @@ class OwnHostAction(WindowAction):
             if result.get("failed"):
                 # dnf has the causes apart from its message.
                 return {**result, "msg": ". ".join(map(str, [result.get("msg"), *result.get("failures", ())]))}
-            if result.get("changed") and look.facts.systemd:
-                self._run_script("reload")
+            if result.get("changed") and look.facts.systemd and (cause := self._tell_systemd("reload")):
+                return {"failed": True, "changed": True, "msg": cause}
             is_changed = is_changed or bool(result.get("changed"))
             # Any of them may have the fix: a distribution offers it in another repository than the installed version.
             if names and skipped_repositories and not is_changed:
@@ -121,15 +121,17 @@ class OwnHostAction(WindowAction):
     def restart(self) -> dict[str, Any]:
         """Restart the host's services, apart from those that have restarted on the new programs during the upgrade."""
         look, host = parse(Look, self._look_again()), self.variables["inventory_hostname"]
-        if failure := _failure(look):
+        if failure := _failure(look) or _lost_sight(self._planned, look):
             return failure
         before = parse(Look, self.variables.get("__rolling_upgrade") if look.maintenance == "upgrade" else {})
         old_versions = {**before.facts.installed, **self.value_of("__rolling_old_versions")}
         self.terminal.show_lines(packages.installed_line(host, old_versions, look))
         new = restarted_since(before, look)
         services = [it for it in services_now(self._planned, look) if it not in new or it in look.facts.outdated]
-        if needs_reload(look, services):
-            self._run_script("reload")
+        # The run stops a server in a container itself, so it must know beforehand that the unit can start it again.
+        owners = [it.unit for it in look.containers.values() if it.unit in services]
+        if needs_reload(look, services) and (cause := self._tell_systemd("reload", *owners)):
+            return {"failed": True, "msg": f"{cause} No server was stopped."}
         units = sorted(set(look.facts.within.values()))
         for name in services:
             self.terminal.show(f"{host}: restarts {in_words(name)}")
@@ -197,24 +199,23 @@ class OwnHostAction(WindowAction):
 
         def run(target: str, pid: str, *actions: str) -> str:
             def call(action: str) -> str:
-                answer = self._run_script(action, target, pid, *awaited)
-                return str(answer.get("stdout", f"failed {' '.join(str(answer.get('msg')).split())}"))
+                return self._run_script(action, target, pid, *awaited)
 
             limit_s = self.options["timeout"]
             return restart_unit(in_words(name), limit_s, call, self.terminal.show, time.monotonic, is_new, actions)
 
         main = look.facts.main.get(name, "")
-        if container := next((it for it in look.containers.values() if it.service == look.unit_of(name)), None):
-            cause = run(container.container, container.server_pid, "stop", "stopping")
-            cause = cause or run(name, main if container.owner else container.pid, "start", "wait")
+        # A unit may run the containers of several servers, as with Compose. The nodes come first.
+        if containers := [it for it in look.containers.values() if it.service == look.unit_of(name)]:
+            stops = (run(it.container, it.server_pid, "stop", "stopping") for it in containers)
+            cause = next(filter(None, stops), "")
+            cause = cause or run(name, main if containers[0].unit else containers[0].pid, "start", "wait")
             # systemd stops a unit that is bound to one whose process has ended.
-            dependent = look.facts.dependent.get(container.owner, ())
+            dependent = look.facts.dependent.get(containers[0].unit, ())
             if dependent and cause:
                 command = f"systemctl start {' '.join(dependent)}"
                 return f"{cause.rstrip('. ')}. Units that depend on it may have stopped too. Once it runs again, run: {command}"
-            if dependent:
-                self._run_script("revive", *dependent)
-            return cause
+            return self._tell_systemd("revive", *dependent) if dependent else cause
         return run(name, main, "start" if is_container(name) else "restart", "wait")
 
     def _restart_service(self, name: str) -> str:
@@ -277,11 +278,16 @@ class OwnHostAction(WindowAction):
                 found["refusals" if maintenance == "restart" else "doubts"].append(f"{error}.")
         return {**found, "maintenance": maintenance, "has_before_tasks": has_before_tasks}
 
-    def _run_script(self, *arguments: str) -> dict[str, Any]:
-        """Run redis_ha_restart.sh, and return its ``stdout`` or the fault."""
+    def _tell_systemd(self, action: str, *units: str) -> str:
+        """Run the action ``reload`` or ``revive``, and return why it has failed; empty if it has not."""
+        return systemd_failure(action, units, self._run_script(action, *units))
+
+    def _run_script(self, *arguments: str) -> str:
+        """Run redis_ha_restart.sh, and return its output. If it could not run, tell that in its words."""
         script = (COLLECTION / "roles/rolling/files/redis_ha_restart.sh").read_text("utf-8")
         options = {"argv": ["/bin/sh", "-s", "--", *arguments], "stdin": script}
-        return self._run_on_host("ansible.legacy.command", options, "stdout")
+        answer = self._run_on_host("ansible.legacy.command", options, "stdout")
+        return str(answer.get("stdout", f"failed {' '.join(str(answer.get('msg')).split())}"))
 
     def _run_on_host(self, module: str, options: Result, key: str) -> dict[str, Any]:
         """Run a module, which needs the same login and Python as the maintenance does.
@@ -305,6 +311,13 @@ class OwnHostAction(WindowAction):
 def _failure(look: Look) -> dict[str, Any]:
     """Return the result of a task that has failed because its host could not be asked; otherwise nothing."""
     return {"unreachable" if look.fault == Fault.LOGIN else "failed": True, "msg": look.msg} if look.msg else {}
+
+
+def _lost_sight(planned: Look, look: Look) -> dict[str, Any]:
+    """Return the result of a failed task if the host has not shown the containers that the plan has seen."""
+    if not (look.facts.unanswered and len(look.containers) < len(planned.containers)):
+        return {}
+    return {"failed": True, "msg": f"No container was restarted, because {look.facts.unanswered[0]}."}
 
 
 def _read_task_files(options: Mapping[str, str], search_path: list[str]) -> dict[str, Any]:

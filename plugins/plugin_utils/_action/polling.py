@@ -19,6 +19,7 @@ from ...module_utils._client.clock import Clock
 from ...module_utils._client.logins import UNLINKED_VARIABLE
 from ...module_utils._client.polling import polling_loop
 from ...module_utils._wait.deadline import ATTEMPTS, Deadline, Verdict
+from ...module_utils._wait.restart_loops import RUN_IDS
 from .installed import ModuleAction
 from .terminal import Terminal
 
@@ -73,6 +74,7 @@ class PollingAction(ModuleAction):
         ended = {"waited_ms": round(1000 * waited_s, 1), "progress": shown}
         whole = {**result, **seen, **ended, **failure}
         whole.pop(ATTEMPTS, None)
+        whole.pop(RUN_IDS, None)
         return without_steps(whole) if boolean(self._task.args.get("brief", False), strict=False) else whole
 
     def is_end(self, seen: Mapping[str, Any], first: bool) -> bool:

@@ -6,7 +6,8 @@
 #     sh -s -- restart|wait|aof UNIT PID [AWAITED]... <redis_ha_restart.sh
 #     sh -s -- stop|stopping ENGINE/NAME PID <redis_ha_restart.sh
 #     sh -s -- start UNIT|ENGINE/NAME PID <redis_ha_restart.sh
-#     sh -s -- reload | revive UNIT... <redis_ha_restart.sh
+#     sh -s -- reload|revive [UNIT]... <redis_ha_restart.sh
+# "reload" fails if systemd cannot load one of the units afterwards, so that its server is not stopped in vain.
 # "revive" starts the units that systemd has stopped together with a container's unit.
 # "aof" only waits until the server has written its append-only file.
 # An engine kills a server that is still saving after 10 s. So "stop" ends the server in a container by its PID, and
@@ -14,8 +15,6 @@
 # PID may be empty. The restart is done only when none of the AWAITED units is stopping or starting either.
 # It prints "done", "failed MESSAGE", or where the unit stands, in lines of the form "WORD VALUE".
 export LC_ALL=C
-if [ "$1" = reload ]; then exec systemctl daemon-reload; fi
-if [ "$1" = revive ]; then shift && exec systemctl start --no-block -- "$@"; fi
 
 property() { systemctl show -p "$1" -- "$unit" | sed "s/^$1=//"; }
 is_stopping_server() { [ "$(property SubState)" = stop-sigterm ] && grep -aqE '^[^ ]*(redis|valkey)' "/proc/$pid/comm"; }
@@ -61,6 +60,19 @@ finish() {
     if is_stopping_server; then tell_of_stopping_server "$(property TimeoutStopUSec)"; fi
     exit 0
 }
+
+reload() {
+    systemctl daemon-reload || return
+    for unit; do
+        case $(property LoadState) in loaded | '') ;; *) echo "$unit cannot be loaded ($(property LoadState)). Correct the files of that unit" && return 1 ;; esac
+    done
+}
+revive() { systemctl start --no-block -- "$@"; }
+
+if [ "$1" = reload ] || [ "$1" = revive ]; then
+    if said=$("$@" 2>&1); then echo "done"; else tell_of_failure; fi
+    exit
+fi
 
 # A start joins a restart that is under way.
 action=$1 unit=$2 restarted=$2 seen_pid=$3

@@ -23,6 +23,7 @@ __rolling_asked:
   maintenance: "{{ __rolling_options.maintenance_tasks }}"
   missing: "{{ __rolling_hooks.missing.values() | select | list }}"
   sentinels: "{{ lookup('redis_ha.sentinel.connection_options').sentinels | default([]) }}"
+  address_map: "{{ lookup('redis_ha.sentinel.connection_options').address_map | default({}) }}"
   wanted: "{{ __rolling_options.hosts }}"
   hosts: "{{ hostvars | redis_ha.sentinel.host_addresses }}"
   shared: "{{ hostvars | redis_ha.sentinel.host_addresses(shared=true) }}"

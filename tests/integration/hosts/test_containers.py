@@ -40,8 +40,8 @@ def guide_file(name):
     [
         pytest.param(DOCKER_WITH_PORTS, False, CONTAINERS, marks=pytest.mark.ci, id="published ports"),
         pytest.param(DOCKER, True, CONTAINERS, id="the host's network, and a read-only file"),
-        pytest.param(QUADLETS, False, "restarts node, sentinel", marks=pytest.mark.ci, id="Quadlets"),
-        pytest.param(QUADLETS, True, "restarts node, sentinel", id="Quadlets, and a read-only file"),
+        pytest.param(QUADLETS, False, "reloads systemd; restarts node, sentinel", marks=pytest.mark.ci, id="Quadlets"),
+        pytest.param(QUADLETS, True, "reloads systemd; restarts node, sentinel", id="Quadlets, and a read-only file"),
     ],
 )
 def test_restart_touches_only_the_servers_containers_and_keeps_the_edit_of_a_mounted_file(

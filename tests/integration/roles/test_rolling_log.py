@@ -5,6 +5,9 @@
 
 from __future__ import annotations
 
+import random
+import signal
+import string
 import subprocess
 import time
 
@@ -13,22 +16,19 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._host import log
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.machine import Machine
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.why import why
 
+from lab.hosts.commands import wait_until
+from lab.hosts.recorder import run_command
 from lab.servers.binaries import find_server, server_environment, specs_to_test
 
 pytestmark = pytest.mark.ci
 SECRET, HASH = "repl-s3cret", "ab12" * 16
 
 
-def run_command(words, **_options):
-    done = subprocess.run(words, capture_output=True, check=False)
-    return done.returncode, done.stdout, done.stderr
-
-
 def said(folder, journal=""):
     """Return what is shown of these lines of a journal, or else of the log file of redis.conf in a folder."""
-    server = {"port": "1", "service": "", "file": str(folder / "redis.conf")}
+    server = {"port": "1", "unit": "", "container": "", "file": str(folder / "redis.conf")}
     if journal:
-        return logs.to_show(logs.relevant(journal.splitlines()))
+        return logs.to_show(logs.of_output(journal.splitlines()))
     return why(Machine(run_command), 60, [server])[0]["said"]
 
 
@@ -100,3 +100,51 @@ def test_complaint_about_a_line_of_a_unit_keeps_only_its_place_and_a_known_phras
         f"{place} (hidden)",
         "Referenced but unset environment variable evaluates to an empty string",
     ]
+
+
+@pytest.mark.parametrize("spec", specs_to_test("redis-7.0"))
+def test_real_server_shows_no_four_consecutive_characters_of_a_random_password(tmp_path, spec):
+    chance = random.Random(1)
+    forms = ["requirepass {} more", "{}", 'masterauth "{}', "user app on {}", "user app +{}", "aclfile users.acl"]
+    for form in forms * 10:
+        password = "k" + "".join(chance.choices(string.ascii_letters + string.digits + string.punctuation, k=30))
+        (tmp_path / "users.acl").write_text(f"user app on +{password}\nuser more {password}\n{password}\n")
+        (tmp_path / "redis.conf").write_text(
+            f"port 0\nunixsocket {tmp_path}/s\ndir {tmp_path}\n{form.format(password)}\n"
+        )
+        words = [*find_server(spec).argv, tmp_path / "redis.conf"]
+        failed = subprocess.run(
+            words, capture_output=True, text=True, check=False, timeout=20, env=server_environment()
+        )
+        lines = "\n".join(said(tmp_path, failed.stdout + failed.stderr))
+        assert lines
+        assert not any(password[at : at + 4] in lines for at in range(len(password) - 3)), (password, lines)
+
+
+@pytest.mark.parametrize(
+    ("spec", "lines"),
+    [
+        ("redis-7.0", ""),
+        ("valkey-9.1", "log-format json"),
+        ("valkey-9.1", "log-format logfmt\nlog-timestamp-format iso8601"),
+        ("valkey-9.1", "log-timestamp-format milliseconds"),
+    ],
+)
+def test_real_crash_in_another_time_zone_shows_its_headline(tmp_path, spec, lines):
+    (tmp_path / "last.conf").write_text("logfile my.log\n")
+    own = f"port 0\nunixsocket {tmp_path}/s\ndir {tmp_path}\nlogfile first.log\ninclude last.conf\n{lines}\n"
+    (tmp_path / "redis.conf").write_text(own)
+    words, log = [*find_server(spec).argv, tmp_path / "redis.conf"], tmp_path / "my.log"
+    with subprocess.Popen(words, env={**server_environment(), "TZ": "WEST+11"}) as server:
+        try:
+            wait_until(lambda: log.exists() and "eady to accept" in log.read_text(), "the start")
+        finally:
+            server.send_signal(signal.SIGSEGV)
+    assert "crashed by signal: 11" in said(tmp_path)[-1]
+
+
+def test_huge_line_and_a_byte_that_is_no_utf_8_hide_no_cause(tmp_path):
+    (tmp_path / "redis.conf").write_text(f"logfile {tmp_path}/my.log\n")
+    stamp = time.strftime("7:S %d %b %Y %H:%M:%S.000").encode()
+    (tmp_path / "my.log").write_bytes(stamp + b" # Cannot open caf\xe9\n" + stamp + b" * " + b"x" * 40_000_000 + b"\n")
+    assert said(tmp_path) == ["Cannot open caf\N{REPLACEMENT CHARACTER}"]

@@ -11,7 +11,6 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
-from pathlib import PurePosixPath
 
 from ....module_utils._model.snapshot import is_loopback
 from ..._common.host_match import host_part
@@ -49,7 +48,10 @@ class Container:
         alias: Its addresses and names in its networks.
         mount: A path in the container -> its source on the host.
         server: The servers in it. ``other`` has the names of its other programs.
-        owner: The unit of systemd that runs it.
+        owner: The unit of systemd that runs it, and nothing but containers. ``outlives_it`` says whether that unit goes
+            on if this container alone stops. ``fellow`` has the unit's containers that are no servers of the host.
+        suspect: The units that may act when it stops, if it has no certain owner.
+        starts_at_boot: Whether its restart policy starts it then.
         guest: The other containers that share its network, and would lose it at its restart.
         manager: The orchestrator that runs it.
         removes: Whether the engine removes it when it stops.
@@ -59,13 +61,16 @@ class Container:
     id: str
     pid: str
     network: str
-    policy: str
+    starts_at_boot: bool
     alias: tuple[str, ...]
     published: tuple[Published, ...]
     mount: Mapping[str, str]
     server: tuple[Process, ...]
     other: tuple[str, ...]
     owner: str
+    outlives_it: bool
+    fellow: tuple[str, ...]
+    suspect: tuple[str, ...]
     guest: tuple[str, ...]
     manager: str
     removes: bool
@@ -74,6 +79,11 @@ class Container:
     def server_pid(self) -> str:
         """Return the PID on the host of its server."""
         return self.server[0].pid
+
+    @property
+    def unit(self) -> str:
+        """Return its owner, unless a restart of that unit would stop somebody else's container."""
+        return "" if self.fellow else self.owner
 
     @property
     def obstacle(self) -> str:
@@ -85,22 +95,18 @@ class Container:
             return f"which {self.manager} manages"
         if others:
             return f"which also runs {', '.join(dict.fromkeys(others))}"
-        if self.guest and not self.owner:
+        if self.suspect:
+            return f"which the unit {' or '.join(self.suspect)} may delete or replace when it stops"
+        if self.fellow and not self.outlives_it:
+            return f"whose unit {self.owner} also runs {' and '.join(map(in_words, self.fellow))}"
+        if self.guest and not self.unit:
             return f"whose restart would cut off {' and '.join(map(in_words, self.guest))} from the network"
-        return "which is removed when it stops (--rm)" if self.removes and not self.owner else ""
+        return "which is removed when it stops (--rm)" if self.removes and not self.unit else ""
 
     @property
     def service(self) -> str:
         """Return what to restart: the unit that owns it, or else the container; empty if neither may be."""
-        return "" if self.obstacle else self.owner or self.container
-
-    def source_of(self, path: str) -> str:
-        """Return where the host has a file of the container; empty if it is in no mount."""
-        inner = PurePosixPath(path)
-        for place, source in sorted(self.mount.items(), reverse=True):
-            if path and inner.is_relative_to(place):
-                return source and str(PurePosixPath(source, inner.relative_to(place)))
-        return ""
+        return "" if self.obstacle else self.unit or self.container
 
 
 def is_container(service: str) -> bool:

@@ -11,7 +11,9 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
-from ....module_utils._model.abridged import abridged
+from ....module_utils._input import addresses
+from ....module_utils._model.abridged import abridged, grouped
+from ....module_utils._model.snapshot import is_loopback
 from ....module_utils._model.wording import with_verb
 from ..._common.host_match import LookUp, beyond_limit, host_part, hosts_of, resolved_hosts
 from ..._common.spelling import misspelt_host
@@ -40,17 +42,22 @@ def named_hosts(asked: Any, groups: Mapping[str, Iterable[str]], inventory: Sequ
     return [host for host in inventory if host in named]
 
 
-def hosts_found_by_dns(
-    groups: Sequence[MasterGroup], hosts: Mapping[str, Sequence[str]], named: Sequence[str], look_up: LookUp
+def hosts_found_indirectly(
+    groups: Sequence[MasterGroup],
+    hosts: Mapping[str, Sequence[str]],
+    named: Sequence[str],
+    address_map: Mapping[str, str],
+    look_up: LookUp,
 ) -> dict[str, tuple[str, ...]]:
-    """Return the hosts on which DNS finds further servers, if the run would be refused for lack of a match.
+    """Return the hosts on which ``address_map`` or DNS finds further servers, if the run would be refused otherwise.
 
-    Otherwise DNS is not asked. A run that the inventory alone allows must not also restart hosts that only DNS matches.
+    A run that the inventory alone allows must not also restart hosts that only those match.
 
     Args:
-        groups: The masters, matched without DNS.
+        groups: The masters, matched by the inventory alone.
         hosts: Inventory host -> its addresses.
         named: The hosts to maintain; empty for all that have a server.
+        address_map: The option of that name.
         look_up: Asks DNS.
     """
     servers: list[Node | Sentinel] = [it for group in groups for it in group.nodes]
@@ -62,7 +69,33 @@ def hosts_found_by_dns(
         return {}
     # The time may not suffice for a large inventory.
     likeliest_first = {host: hosts[host] for host in (*named, *sorted(matched), *hosts)}
-    return resolved_hosts(likeliest_first, [server.address for server in servers], look_up)
+    found = resolved_hosts(likeliest_first, [server.address for server in servers], look_up)
+    unmatched = {host_part(it.address) for it in servers if not (it.host or hosts_of(it.address, found))}
+    for announced, reached in _mapped_machines(groups, address_map).items():
+        for host in hosts_of(f"{reached}:0", hosts) if announced in unmatched else ():
+            found[host] = (*found.get(host, hosts[host]), announced)
+    return found
+
+
+def _mapped_machines(groups: Sequence[MasterGroup], address_map: Mapping[str, str]) -> dict[str, str]:
+    """Return the address to which ``address_map`` leads each host that Sentinel announces, if that shows its machine.
+
+    Loopback is a tunnel or a published port. An address that several nodes or several Sentinels of a master share may
+    be a gateway.
+    """
+    pairs = [(addresses.one(announced), addresses.one(reached)) for announced, reached in address_map.items()]
+    mapped = {str(announced).lower(): reached.host.lower() for announced, reached in pairs if reached}
+    routes, shared = set(), set()
+    for servers in (it for group in groups for it in (group.nodes, group.sentinels)):
+        own = {
+            (host_part(it.address), mapped.get(it.address.lower(), mapped.get(host_part(it.address), "")))
+            for it in servers
+        }
+        shared |= {reached for reached, names in grouped(own).items() if len(names) > 1}
+        routes |= own
+    places = grouped((reached, announced) for announced, reached in routes)
+    certain = {announced: reached[0] for announced, reached in places.items() if len(reached) == 1}
+    return {name: it for name, it in sorted(certain.items()) if it and it not in shared and not is_loopback(it)}
 
 
 def refuse_duplicate_addresses(masters: Mapping[str, MasterView], hosts: Mapping[str, Iterable[str]]) -> None:

@@ -13,10 +13,11 @@ import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 
+from ....module_utils._host.config import source_of
 from ....module_utils._model.text_enum import TextEnum
 from ..._common.host_match import host_part
 from ..._records.parser import Message, Names
-from .containers import Container, container_of, is_container, with_shared_networks
+from .containers import Container, Process, container_of, is_container, with_shared_networks
 
 NODE_SERVICE, SENTINEL_SERVICE = DEFAULT_SERVICES = ("redis-server", "redis-sentinel")
 USUAL_SERVICES = ("redis-server", "redis", "valkey-server", "valkey", "redis-sentinel", "valkey-sentinel")
@@ -31,8 +32,8 @@ class Facts:
         service: The services that exist. ``unit`` has the real name of each, and ``main`` the PID of its main process.
         dependent: A service -> the active services that systemd stops or restarts together with it.
         disabled: A service that nothing starts at boot -> the state of its unit file, such as ``static``.
-        changed: The services whose unit files have changed since systemd read them.
-        by_hand: The PIDs of the servers that run in no unit, although the host has systemd.
+        changed: The services whose unit files may have changed since systemd read them.
+        by_hand: The PIDs of the servers that run in no unit or in that of a login, although the host has systemd.
         elsewhere: What runs those servers of the host that no engine shows to root, such as Kubernetes.
         server: The services whose main process is a server. ``replaced`` has those whose program has been deleted,
             and ``outdated`` also those with a deleted library.
@@ -41,6 +42,7 @@ class Facts:
         owner: The PID of a server -> the package of its program. ``own_package`` has all of the same source.
         installed: A package -> its version. ``available`` has the newer one in the host's lists, if there is one.
         no_package: The packages that are not installed. ``unlisted`` has those that apt does not know either.
+        process: All servers of the host, also in containers, each with the port in its title.
         container: The containers that run. They are asked for only if a server is no process of the host itself.
         unanswered: The questions that have failed, each with its cause.
     """
@@ -71,6 +73,7 @@ class Facts:
     held: tuple[str, ...]
     no_package: tuple[str, ...]
     unlisted: tuple[str, ...]
+    process: tuple[Process, ...]
     container: tuple[Container, ...]
     unanswered: tuple[str, ...]
 
@@ -163,19 +166,23 @@ class Look:
         }
         # A Sentinel restarts after the nodes, and then joins the new network of the one whose network it shares.
         later = [it.container for server, it in matches.items() if it and server.is_sentinel]
+        ours = {it.container for it in matches.values() if it}
+        # An earlier run has judged the unit of a server that is down.
+        judged = {server.unit for server in self.servers if not server.pid}
+        others = [it for it in found if it.owner and it.owner not in judged and it.container not in ours]
         return {
-            server: it
-            if server.is_sentinel
-            else replace(it, guest=tuple(name for name in it.guest if name not in later))
+            server: replace(
+                it,
+                guest=tuple(name for name in it.guest if server.is_sentinel or name not in later),
+                fellow=tuple(other.container for other in others if other.owner == it.owner),
+            )
             for server, it in matches.items()
             if it
         }
 
     def file_of(self, server: Server) -> str:
         """Return where the host has this server's configuration file; empty if that is not known."""
-        return (
-            self.containers[server].source_of(server.config_file) if server in self.containers else server.config_file
-        )
+        return source_of(server.config_file, self.containers[server].mount if server in self.containers else None)
 
     def unit_around(self, server: Server) -> str:
         """Return the unit in which this server runs; empty if none is known."""
@@ -301,7 +308,9 @@ def servers_left_running(look: Look) -> list[Server]:
 
 def disabled_units(look: Look) -> list[str]:
     """Return the units that run servers now, or did in an earlier run, and that do not start at boot."""
-    units = [look.unit_around(server) or look.own_unit(server) for server in look.servers]
+    servers = [it for it in look.servers if str(it.pid) not in look.facts.by_hand]
+    units = [look.unit_around(server) or look.own_unit(server) for server in servers]
+    units += [it.owner for it in look.containers.values()]
     usual = (look.unit_of(name) for name in USUAL_SERVICES if name in look.running)
     disabled = set(map(look.unit_of, look.facts.disabled)) if look.maintenance == "reboot" else ()
     return [unit for unit in dict.fromkeys([*units, *usual]) if unit in disabled]
@@ -314,5 +323,17 @@ def servers_started_by_hand(look: Look) -> list[Server]:
     return found + [
         server
         for server, it in look.containers.items()
-        if not (it.owner or it.manager or it.policy in ("always", "unless-stopped"))
+        if not (it.owner or it.suspect or it.manager or it.starts_at_boot)
     ]
+
+
+def foreign_servers(look: Look) -> list[Process]:
+    """Return the servers of the host that the run knows nothing of."""
+    located = {str(it.pid) for it in look.servers if look.unit_around(it)}
+    located |= {it.server_pid for it in look.containers.values()}
+    # Of the rest, only the PID that they report is known.
+    rest = [it for it in look.servers if not (look.unit_around(it) or it in look.containers)]
+    reported = {*(str(it.pid) for it in rest), *look.unmatched_pids}
+    silent = {it.port for it in rest if not it.pid}
+    others = (it for it in look.facts.process if it.pid not in located and it.own_pid not in reported)
+    return [it for it in others if silent.isdisjoint(it.ports)]

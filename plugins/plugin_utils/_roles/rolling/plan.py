@@ -27,7 +27,7 @@ from .blocked_replicas import Repair, hidden_losses, plan_repairs, read_blockers
 from .edits import calls, checksums, find_mounts, left_out, survey, unsaved_role_warnings, with_mounts
 from .groups import MasterGroup, RefusalError, Sentinel, cordoned_hosts, read_groups, with_stopped_sentinels
 from .inventory import (
-    hosts_found_by_dns,
+    hosts_found_indirectly,
     limit_warnings,
     named_hosts,
     refuse_duplicate_addresses,
@@ -101,6 +101,7 @@ class PlanInput:
     groups: Result
     missing: tuple[str, ...]
     sentinels: object
+    address_map: Mapping[str, str]
     state: object
     state_path: str
     has_state_file: bool
@@ -218,7 +219,7 @@ def _refusal(obstacles: Sequence[str]) -> str:
 def _match_hosts(
     inputs: PlanInput, look_up: LookUp
 ) -> tuple[PlanInput, list[MasterGroup], list[str], dict[str, tuple[str, ...]]]:
-    """Return the input with the addresses that DNS has added, the masters, the hosts to maintain, and those addresses.
+    """Return the input with the addresses that DNS or ``address_map`` has added, the masters, the hosts to maintain, and those addresses.
 
     Raises:
         RefusalError: The inventory does not fit the servers. It also tells what would be refused once it does.
@@ -226,7 +227,7 @@ def _match_hosts(
     inventory = list(inputs.hosts)
     named = named_hosts(inputs.wanted, inputs.groups, inventory)
     groups = read_groups(inputs.masters, inputs.hosts, named, inputs.shared)
-    resolved = hosts_found_by_dns(groups, inputs.hosts, named, look_up)
+    resolved = hosts_found_indirectly(groups, inputs.hosts, named, inputs.address_map, look_up)
     inputs = replace(inputs, hosts={**inputs.hosts, **resolved})
     try:
         refuse_duplicate_addresses(inputs.masters, {name: inputs.hosts[name] for name in named or inventory})

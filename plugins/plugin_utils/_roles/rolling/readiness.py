@@ -23,6 +23,7 @@ from .look import (
     Look,
     Server,
     disabled_units,
+    foreign_servers,
     missing_services,
     servers_left_running,
     servers_started_by_hand,
@@ -120,7 +121,12 @@ def _lacks(look: Look) -> Iterator[Finding]:
         yield from _service_findings(look)
     if look.maintenance == "upgrade":
         yield from _package_findings(look)
-    if look.maintenance == "reboot" and look.is_local:
+    if look.maintenance == "reboot":
+        yield from _reboot_findings(look)
+
+
+def _reboot_findings(look: Look) -> Iterator[Finding]:
+    if look.is_local:
         yield Finding("reboot fails, because the connection is local. Log in by SSH, or use your own tasks.")
     if disabled := disabled_units(look):
         # A unit without an [Install] section cannot be enabled.
@@ -131,10 +137,20 @@ def _lacks(look: Look) -> Iterator[Finding]:
             "First set WantedBy=multi-user.target in the [Install] section" if is_generated else f"First run: {command}"
         )
         yield Finding(f"{' and '.join(disabled)} may not start after the reboot. {remedy}.")
-    if look.maintenance == "reboot" and (servers := servers_started_by_hand(look)):
+    if servers := servers_started_by_hand(look):
         names = " and ".join(server.name for server in servers)
+        has_podman = any(
+            it.container.startswith("podman/") for server, it in look.containers.items() if server in servers
+        )
+        podman = " of always, and run: systemctl enable podman-restart" * has_podman
         yield Finding(
-            f"{names} may not start after the reboot, because no unit runs it. First give it an enabled unit, or its container a restart policy."
+            f"{names} may not start after the reboot, because no unit runs it. First give it an enabled unit, or its container a restart policy{podman}."
+        )
+    if foreign := foreign_servers(look):
+        places = abridged(f"on port {it.ports[0]}" if it.ports else f"with the PID {it.pid}" for it in foreign)
+        yield Finding(
+            f"reboot also stops a server that is not part of this run ({places}). If it is a master, nothing moves it "
+            "first, and it loses what it has not saved."
         )
 
 
@@ -203,6 +219,11 @@ def _left_running_finding(look: Look, servers: Sequence[Server]) -> Finding:
         return Finding(f"rolling_services may not restart {which}. If that is not meant, correct the list.")
     refused = [(server, it) for server, it in look.containers.items() if server in servers]
     causes = [f"{server.name} runs in {in_words(it.container)}, {it.obstacle}" for server, it in refused]
+    if not causes and look.facts.unanswered:
+        return Finding(
+            f"it is not known what runs {which}, because {look.facts.unanswered[0]}. Repair that, and run again.",
+            not look.has_before_tasks,
+        )
     if not causes and look.facts.elsewhere:
         causes = [f"no unit or container was found for {which}, and a server there runs in {look.facts.elsewhere[0]}"]
     if causes:

@@ -12,6 +12,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Callable
 
+from ....module_utils._host.secrets import without_secrets
 from ..._records.parser import parse_lines
 
 STUCK_S = 20.0
@@ -87,8 +88,19 @@ def restart_unit(
             )
         show(f"{waited_s:7.1f} s  waiting: {standing}")
         seen = parse_lines(Standing, call(actions[1]))
-    # The run reads the journal itself.
-    return "" if seen.done else f"{seen.unit or unit} could not be restarted: {seen.failed.partition(' See ')[0]}"
+    return "" if seen.done else f"{seen.unit or unit} could not be restarted: {_cause(seen)}"
+
+
+def systemd_failure(action: str, units: Sequence[str], output: str) -> str:
+    """Return why the script's action ``reload`` or ``revive`` has failed; empty if it has not."""
+    seen = parse_lines(Standing, output)
+    what = "The reload of systemd" if action == "reload" else f"The start of {' and '.join(units)}"
+    return "" if seen.done else f"{what} has failed: {_cause(seen).rstrip('.')}."
+
+
+def _cause(seen: Standing) -> str:
+    # The run reads the journal itself. An engine repeats the command that it could not start.
+    return without_secrets(seen.failed.partition(" See ")[0])
 
 
 def _describe(unit: str, seen: Standing) -> str:

@@ -73,7 +73,8 @@ def _reasons(groups: Sequence[MasterGroup], batch: Sequence[str], min_replicas: 
             # Such a node may be on one of these hosts, and may be the master.
             return [
                 f"no inventory host matches {', '.join(lost)} of {group.name}. "
-                f"Set redis_ha_address for the host that {'it' if len(lost) == 1 else 'each'} is on, or add that host."
+                f"Set redis_ha_address for the host that {'it' if len(lost) == 1 else 'each'} is on, or add that host. "
+                f"The {'value is' if len(lost) == 1 else 'values are'} {', '.join(dict.fromkeys(map(host_part, lost)))}."
             ]
     if alone := one_machine_obstacle([group for group in touched if group.on(batch)]):
         return [alone]

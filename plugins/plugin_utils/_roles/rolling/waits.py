@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import time
 
+from ....module_utils._wait.restart_loops import IS_LOOPING
 from ..._common.results import Result
 from ..._records.health import Topology
 from ..._records.parser import parse
@@ -66,7 +67,8 @@ def verify(turn: Turn) -> None:
     """
     turn.show(boot_advice(turn))
     wait = _wait(turn, turn.options["timeout"], min(ASK_HOST_AFTER_S, turn.options["stall_timeout"]))
-    if wait.get("error") == "servers_stalled" and turn.options["stall_timeout"] > ASK_HOST_AFTER_S:
+    is_late = wait.get("error") == "servers_stalled" and not wait.get(IS_LOOPING)
+    if is_late and turn.options["stall_timeout"] > ASK_HOST_AFTER_S:
         turn.progress.late_s = wait["waited_ms"] / 1000
         turn.progress.silent = tuple(row["server"] for row in wait["missing"] if row["silent"])
     else:
@@ -74,9 +76,9 @@ def verify(turn: Turn) -> None:
 
 
 def verify_again(turn: Turn) -> None:
-    """Go on with ``verify``, unless systemd has given up on a server that does not answer."""
+    """Go on with ``verify``, unless a host shows that a server which does not answer will not come back."""
     if lost := [it for why in turn.whys for it in why.given_up if it in turn.progress.silent]:
-        turn.stop_if("wait", f"systemd has given up on {', '.join(lost)}")
+        turn.stop_if("wait", f"{', '.join(lost)} will not come back without help")
     left_s = max(1.0, turn.options["timeout"] - turn.progress.late_s)
     _judge(turn, _wait(turn, left_s, max(1.0, turn.options["stall_timeout"] - ASK_HOST_AFTER_S)))
 

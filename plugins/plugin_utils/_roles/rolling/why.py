@@ -8,14 +8,18 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import ipaddress
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ....module_utils._input.inventory_names import is_address
+from ....module_utils._wait.restart_loops import ENDED_STARTS
+from ..._common.host_match import host_part
 from ..._common.text import clean, inert
 from ..._records.parser import parse
-from .containers import in_words
+from .containers import in_words, is_container
 from .look import Look, Server
 
 _TIMEOUT = " If it needs longer to load its data, raise TimeoutStartSec in that unit."
@@ -30,6 +34,8 @@ class Seen:
         job: Whether systemd is still about to start or stop the unit.
         skipped: Whether systemd has not started the unit because of a condition.
         loses_password: Whether its ``aclfile`` overrides its ``requirepass``.
+        address: The IP addresses of its container, each with the length of the network's prefix.
+        ended_starts: How often its container has started and ended again, if it does not listen.
         said: Its last warnings and errors, without secrets.
     """
 
@@ -39,11 +45,18 @@ class Seen:
     skipped: bool
     listens: bool
     loses_password: bool
+    address: tuple[str, ...]
+    ended_starts: int
     said: tuple[str, ...]
 
     @property
     def is_down(self) -> bool:
-        return not self.listens and bool(re.match("failed|inactive|activating|.*/auto-restart", self.state))
+        is_away = bool(re.match("failed|inactive|activating|.*/auto-restart", self.state))
+        return not self.listens and (is_away or self.is_looping)
+
+    @property
+    def is_looping(self) -> bool:
+        return self.ended_starts >= ENDED_STARTS
 
     @property
     def has_given_up(self) -> bool:
@@ -62,7 +75,7 @@ class Why:
     Attributes:
         run_began_s: Identifies the run, because a play may have several.
         causes: What the host shows about each server that is down or has logged an error.
-        down: The addresses of the servers that are down. ``given_up`` has those that systemd will not start again.
+        down: The addresses of the servers that are down. ``given_up`` has those for which it is no use to wait.
     """
 
     run_began_s: str
@@ -74,21 +87,48 @@ class Why:
 
 def question(look: Look, age_s: float) -> dict[str, Any]:
     """Return the option ``why`` of the module ask_host for a host whose maintenance began ``age_s`` ago."""
-    servers = [{"port": it.port, "service": look.service_of(it), "file": look.file_of(it)} for it in look.servers]
+    servers = []
+    for it in look.servers:
+        service, container = look.service_of(it), look.containers.get(it)
+        names = {"unit": "", "container": container.container if container else ""}
+        names["container" if is_container(service) else "unit"] = service
+        servers.append(
+            {**names, "port": it.port, "file": it.config_file, "mounts": container.mount if container else {}}
+        )
     return {"age_s": int(age_s) + 1, "servers": servers}
 
 
 def read_why(look: Look, answers: Sequence[object], run_began_s: str) -> Why:
     """Read the module's answer, which has an entry for each server."""
     seen = {server: parse(Seen, answer) for server, answer in zip(look.servers, answers)}
+    moved = {server: text for server, it in seen.items() if (text := _new_address(look, server, it))}
+    causes = (moved.get(server) or _cause(server, in_words(look.service_of(server)), it) for server, it in seen.items())
     return Why(
         run_began_s,
-        causes=tuple(
-            filter(None, (_cause(server, in_words(look.service_of(server)), it) for server, it in seen.items()))
+        causes=tuple(filter(None, causes)),
+        down=tuple(server.address for server, it in seen.items() if it.is_down or server in moved),
+        given_up=tuple(
+            server.address for server, it in seen.items() if it.has_given_up or it.is_looping or server in moved
         ),
-        down=tuple(server.address for server, it in seen.items() if it.is_down),
-        given_up=tuple(server.address for server, it in seen.items() if it.has_given_up),
         is_starting=any(it.is_starting for it in seen.values()),
+    )
+
+
+def _new_address(look: Look, server: Server, seen: Seen) -> str:
+    """Say what to do if a server's container has come back at another address; otherwise return an empty text."""
+    host = host_part(server.address)
+    if not is_address(host) or host in look.facts.address:
+        return ""
+    old, now = ipaddress.ip_address(host), list(map(ipaddress.ip_interface, seen.address))
+    # A resumed run has not seen the container at its old address, but that is still in the container's network.
+    had_it = server in look.containers and host in look.containers[server].alias
+    new = [it.ip for it in now if old in it.network or (had_it and it.version == old.version)]
+    if not new or old in new:
+        return ""
+    return (
+        f"{server.address} is down: its container has come back at {new[0]}. Give it the fixed address {host}, in Compose "
+        f"with ipv{old.version}_address, and create it again. If the Sentinels list {new[0]} by then, remove that entry "
+        "with the playbook forget."
     )
 
 
@@ -109,6 +149,10 @@ def _cause(server: Server, service: str, seen: Seen) -> str:
 
 
 def _standing(service: str, seen: Seen) -> str:
+    if seen.is_looping:
+        return f"{service} has started {seen.ended_starts} times, and has ended each time."
+    if seen.state.endswith("/removed"):
+        return f"{service} does not exist now."
     if seen.skipped:
         return f"systemd has not started {service}, because a condition of that unit is not met."
     if seen.result in ("", "success"):

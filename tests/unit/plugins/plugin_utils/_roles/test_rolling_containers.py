@@ -86,9 +86,7 @@ def test_refusal_says_what_runs_the_server(own, seen, refusal):
     assert (refusal in found, bool(found)) == (True, bool(refusal))
 
 
-@pytest.mark.parametrize(
-    ("lines", "warns"), [("policy no", True), ("policy unless-stopped", False), ("owner store", False)]
-)
+@pytest.mark.parametrize(("lines", "warns"), [("", True), ("starts_at_boot yes", False), ("owner store", False)])
 def test_reboot_warns_of_a_container_that_nothing_starts(lines, warns):
     assert len(planned(NODE, PID_1 | REBOOT, host(f"{ON_HOST}\n{lines}"))["notes"]) == warns
 

@@ -48,7 +48,8 @@ def test_host_tells_the_cause(seen, cause, has_given_up, is_starting):
 
 
 def test_host_gets_each_servers_port_unit_and_file():
-    assert question(LOOK, 2.5) == {"age_s": 3, "servers": [{"port": "6379", "service": "store", "file": "/etc/a.conf"}]}
+    server = {"port": "6379", "unit": "store", "container": "", "file": "/etc/a.conf", "mounts": {}}
+    assert question(LOOK, 2.5) == {"age_s": 3, "servers": [server]}
 
 
 def late(*waits, is_silent=True):

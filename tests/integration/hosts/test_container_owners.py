@@ -1,0 +1,206 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A rolling maintenance restarts a container through whatever owns it, and says why one has not come back."""
+
+from __future__ import annotations
+
+import json
+import re
+
+from integration.hosts.test_units import ONLY_B, plan_of, roll
+
+from lab.hosts.commands import wait_until
+from lab.hosts.container_site import DOCKER, IMAGE, NODE, QUADLETS, ContainerSite
+
+COMMANDS = {"node": "redis-server /data/redis.conf", "sentinel": "redis-server /data/sentinel.conf --sentinel"}
+
+
+def options(name, place="--network host"):
+    """The words of `docker run` or `podman run` for a server."""
+    return f"--name {name} --user 999:999 {place} -v /srv/{name}:/data {IMAGE} {COMMANDS[name]}"
+
+
+def compose_unit(host, *names, more=""):
+    """Replace these containers with those of a unit `stack` that runs Compose in the foreground."""
+    shared = {"image": IMAGE, "network_mode": "host", "user": "999:999", "restart": "always"}
+    services = {
+        it: {**shared, "container_name": it, "command": COMMANDS.get(it, "sleep 9000"), "volumes": [f"/srv/{it}:/data"]}
+        for it in names
+    }
+    host.write("/srv/stack/compose.yml", json.dumps({"services": services}))
+    lines = f"WorkingDirectory=/srv/stack\nExecStart=docker-compose up {more}\nExecStop=docker-compose down -t 1\n"
+    host.write("/etc/systemd/system/stack.service", f"[Service]\n{lines}")
+    host.run(f"docker rm -f {' '.join(names)} || true; systemctl daemon-reload; systemctl restart stack")
+    wait_until(lambda: set(names) <= set(host.run("docker ps --format '{{.Names}}'").split()), "Compose to start")
+
+
+def restarted(site, before):
+    now = site.start_times()
+    return {key for key in before if now.get(key) != before[key] and key[1] != "loop"}
+
+
+def own_tasks(site, script):
+    (site.project / "own.yml").write_text(json.dumps([{"ansible.builtin.shell": script, "become": True}]))
+    return str(site.project / "own.yml")
+
+
+def test_unit_whose_script_runs_docker_is_restarted_beside_a_container_in_a_restart_loop(workspace):
+    with ContainerSite(workspace, DOCKER) as site:
+        site.b.write("/usr/local/bin/start-store", f"#!/bin/sh\ndocker run {options('node')}\n", mode=0o755)
+        unit = "[Service]\nExecStart=/usr/local/bin/start-store\nExecStop=-docker stop node\nExecStop=-docker rm node\n"
+        site.b.write("/etc/systemd/system/store.service", unit)
+        site.b.run("docker rm -f node; systemctl start store")
+        site.b.run(f"docker run -d --name loop --restart always --network host {IMAGE} sh -c 'exit 1'")
+        site.wait_until_healthy()
+        before = site.start_times()
+        run = roll(site, "restart", **ONLY_B)
+        assert (run.succeeded, "restarts store, the container sentinel" in plan_of(run)) == (True, True), run.stdout
+        assert restarted(site, before) == {("redis-b", "node"), ("redis-b", "sentinel")}
+        assert site.b.run("systemctl is-active store") == "active"
+
+
+def test_unit_that_runs_compose_is_restarted_only_if_it_has_nothing_but_the_hosts_servers(workspace):
+    with ContainerSite(workspace, DOCKER) as site:
+        compose_unit(site.b, "node", "sentinel")
+        compose_unit(site.c, "node", "app")
+        site.wait_until_healthy()
+        before = site.start_times()
+        run = roll(site, "restart", rolling_hosts="redis-b,redis-c")
+        assert run.succeeded, run.stdout
+        assert "redis-b: has no master now; restarts stack\n" in f"{plan_of(run)}\n"
+        assert "redis-c: has no master now; restarts the container node, the container sentinel" in plan_of(run)
+        assert restarted(site, before) == {(host, name) for host in ("redis-b", "redis-c") for name in COMMANDS}
+        assert [host.run("systemctl is-active stack") for host in (site.b, site.c)] == ["active"] * 2
+
+        compose_unit(site.c, "node", "app", more="--abort-on-container-exit")
+        site.wait_until_healthy()
+        assert "whose unit stack also runs the container app." in roll(site, "restart", check=True).message
+
+
+def test_unit_that_has_adopted_a_container_is_restarted_and_a_quadlet_gets_the_image_of_its_drop_in(workspace):
+    with ContainerSite(workspace, QUADLETS) as site:
+        site.b.run("systemctl stop node; rm /etc/containers/systemd/node.container")
+        site.b.run(
+            f"podman run -d {options('node')}; cd /etc/systemd/system; podman generate systemd --files --name node"
+        )
+        site.b.run(f"systemctl enable --now container-node; podman tag {IMAGE} localhost/redis:2")
+        drop_in = "/etc/containers/systemd/sentinel.container.d/image.conf"
+        site.b.write(drop_in, "[Container]\nImage=localhost/redis:2\nNoSuchKey=1\n")
+        site.wait_until_healthy()
+        before = site.start_times()
+        stopped = roll(site, "restart", **ONLY_B)
+        assert ("sentinel cannot be loaded" in stopped.message, restarted(site, before)) == (True, set()), (
+            stopped.stdout
+        )
+
+        site.b.run(f"sed -i /NoSuchKey/d {drop_in}; systemctl daemon-reload; podman tag {IMAGE} localhost/redis:3")
+        site.b.run(f"sed -i s/redis:2/redis:3/ {drop_in}")
+        run = roll(site, "restart", **ONLY_B)
+        assert (run.succeeded, "restarts container-node, sentinel" in plan_of(run)) == (True, True), run.stdout
+        assert site.b.run("systemctl is-active container-node") == "active"
+        assert site.b.run("podman inspect -f '{{.ImageName}}' sentinel") == "localhost/redis:3"
+
+
+def test_reboot_brings_back_the_containers_with_a_restart_policy_and_names_the_foreign_server(workspace):
+    with ContainerSite(workspace, DOCKER) as site:
+        boot_id = site.b.boot_id()
+        with site.write_load() as load:
+            run = roll(site, "reboot", **ONLY_B)
+        assert (run.succeeded, load.lost, site.b.boot_id() != boot_id) == (True, 0, True), run.stdout
+        assert "reboot also stops a server that is not part of this run (on port 7000)." in plan_of(run)
+        assert "may not start" not in plan_of(run)
+
+
+def test_reboot_brings_back_quadlets_that_the_default_target_wants_without_a_warning(workspace):
+    with ContainerSite(workspace, QUADLETS) as site:
+        site.b.run(
+            "podman rm -f other; sed -i s/multi-user/default/ /etc/containers/systemd/*.container; systemctl daemon-reload"
+        )
+        site.c.run("podman rm -f other; systemctl stop node; rm /etc/containers/systemd/node.container")
+        site.c.run(f"systemctl daemon-reload; podman run -d --restart always {options('node')}")
+        site.wait_until_healthy()
+        hosts = {"rolling_hosts": "redis-b,redis-c"}
+        (warning,) = re.findall("Warning: .*", plan_of(roll(site, "reboot", check=True, **hosts)))
+        assert warning.startswith("Warning: On redis-c, the server on port 6379 may not start after the reboot")
+        site.c.run(re.search("run: (systemctl enable [a-z-]+)", warning)[1])
+        run = roll(site, "reboot", **hosts)
+        assert (run.succeeded, "Warning" in plan_of(run)) == (True, False), run.stdout
+
+
+def test_run_waits_for_a_container_that_is_created_again_later(workspace):
+    with ContainerSite(workspace, DOCKER) as site:
+        later = f"systemd-run --on-active=35 --timer-property=AccuracySec=1 docker run -d {options('node')}"
+        run = roll(site, own_tasks(site, f"docker rm -f node; {later}"), **ONLY_B)
+        assert (run.succeeded, "the container node does not exist now." in run.stdout) == (True, True), run.stdout
+
+
+def test_run_stops_at_a_container_that_its_policy_starts_again_and_again(workspace):
+    with ContainerSite(workspace, DOCKER) as site:
+        site.b.run(f"echo 'no-such-directive 1' >>{NODE.config_file}")
+        stopped = roll(site, "restart", rolling_stall_timeout=120, **ONLY_B)
+        assert re.search(r"the container node has started \d+ times, and has ended each time", stopped.message), (
+            stopped.stdout
+        )
+        assert ("Bad directive" in stopped.message, "Go on waiting" in stopped.stdout) == (True, True)
+
+
+def test_run_stops_at_a_node_that_a_health_check_restarts_while_it_loads(workspace):
+    with ContainerSite(workspace, DOCKER) as site:
+        site.command(site.a, 6379, "EVAL", "for n = 1, 3000 do redis.call('SET', n, string.rep(n, 20)) end", "0")
+        site.command(site.a, 6379, "WAIT", "2", "5000")
+        site.command(site.b, 6379, "SAVE")
+        site.b.run(
+            f"printf 'key-load-delay 20000\\nloading-process-events-interval-bytes 1024\\n' >>{NODE.config_file}"
+        )
+        healer = "systemd-run sh -c 'while sleep 8; do docker restart -t 1 node; done'"
+        stopped = roll(site, own_tasks(site, f"docker restart node; {healer}"), rolling_timeout=120, **ONLY_B)
+        assert "has started 3 times, and has ended each time before it was ready" in stopped.message, stopped.stdout
+
+
+def test_container_that_returns_at_another_address_is_named_and_the_remedy_works(workspace):
+    with ContainerSite(workspace, DOCKER) as site:
+        # The host answers for a part of the lab's network, so that its containers are reached at their own addresses.
+        prefix = site.b.address.rpartition(".")[0]
+        old, new = f"{prefix}.66", f"{prefix}.67"
+        routed = "-o com.docker.network.bridge.enable_ip_masquerade=false"
+        site.b.run(f"docker network create --subnet {prefix}.64/29 {routed} own; iptables -I DOCKER-USER -j ACCEPT")
+        site.b.run(f"ip neighbour add proxy {old} dev eth0; ip neighbour add proxy {new} dev eth0")
+
+        def create_at(address):
+            return f"docker rm -f node; docker run -d {options('node', f'--network own --ip {address}')}"
+
+        def forget(address):
+            forgotten = site.run("redis_ha.sentinel.forget", {"forget_servers": f"{address}:6379"})
+            assert forgotten.succeeded, forgotten.stdout
+
+        site.b.run(create_at(old))
+        forget(site.b.address)
+        wait_until(
+            lambda: old in str(site.command(site.a, 26379, "SENTINEL", "REPLICAS", "mymaster")), "the new address"
+        )
+        addresses = f"redis_ha_address={site.b.address},{old}"
+        site.inventory.write_text(site.inventory.read_text().replace("redis-b ", f"redis-b {addresses} "))
+        tasks = own_tasks(site, f"[ -e /srv/moved ] || {{ touch /srv/moved; {create_at(new)}; }}")
+        stopped = roll(site, tasks, rolling_stall_timeout=120, **ONLY_B)
+        assert f"its container has come back at {new}. Give it the fixed address {old}" in stopped.message, (
+            stopped.stdout
+        )
+
+        site.b.run(create_at(old))
+        forget(new)
+        resumed = roll(site, tasks, **ONLY_B)
+        assert resumed.succeeded, resumed.stdout
+
+
+def test_host_is_found_at_the_address_to_which_address_map_leads(workspace):
+    with ContainerSite(workspace, DOCKER) as site:
+        mapped = {host.address: f"{host.address.rpartition('.')[0]}.{100 + n}" for n, host in enumerate(site.hosts)}
+        inventory = site.inventory.read_text()
+        for host in site.hosts:
+            host.run(f"ip address add {mapped[host.address]}/24 dev eth0")
+            inventory = inventory.replace(f"ansible_host={host.address}", f"ansible_host={mapped[host.address]}")
+        site.inventory.write_text(inventory)
+        pairs = ",".join(f"{announced}={reached}" for announced, reached in mapped.items())
+        run = roll(site, "restart", redis_ha_address_map=pairs, **ONLY_B)
+        assert (run.succeeded, "restarts the container node" in run.stdout) == (True, True), run.stdout

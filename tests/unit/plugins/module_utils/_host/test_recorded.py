@@ -1,0 +1,140 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What the module ask_host concludes from the answers of real hosts. `lab/hosts/recordings.py` has their set-ups."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.look import look
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.machine import Answer, Machine
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.why import why
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.look import Facts
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.why import Seen
+
+from lab.hosts.recorder import METHODS, key_of
+from lab.hosts.recordings import FOLDER, SECRET
+
+
+def ask(kind, name, failing="-", answer=()):
+    """Ask a recorded question again. The commands that begin with `failing` give `answer` instead."""
+    recording = json.loads((FOLDER / f"{kind}.json").read_text())
+    machine, calls, question = Machine(None), recording["calls"], recording["questions"][name]
+    calls |= {key: answer for key in calls if key.startswith(f"run {failing}")}
+    # What was not recorded is not there.
+    for method in METHODS:
+        setattr(machine, method, lambda *words, method=method: calls.get(key_of(method, words), ""))
+    machine.run = lambda *words, **_options: Answer(*calls.get(key_of("run", words), (127, "", "")))
+    found = why(machine, **question)[0] if "age_s" in question else look(machine, **question)
+    assert SECRET[-3:] not in json.dumps(found)
+    return parse(Seen if "age_s" in question else Facts, found)
+
+
+def containers(kind):
+    return {it.container.partition("/")[2]: it for it in ask(kind, "containers").container}
+
+
+@pytest.mark.parametrize(
+    ("kind", "name", "owner", "outlives_it", "suspect"),
+    [
+        ("docker", "plain", "", False, ()),
+        ("docker", "direct", "direct", False, ()),
+        ("docker", "script", "script", False, ()),
+        ("docker", "alone_redis_1", "alone", False, ()),
+        ("docker", "mixed_redis_1", "mixed", True, ()),
+        ("docker", "strict_redis_1", "strict", False, ()),
+        ("docker", "detached_redis_1", "", False, ()),
+        ("docker", "supervised", "", False, ("supervisor",)),
+        ("docker", "watched", "", False, ("waiter",)),
+        ("podman", "plain", "", False, ()),
+        ("podman", "adopted", "container-adopted", False, ()),
+        ("podman", "quadlet", "store", False, ()),
+    ],
+)
+def test_who_owns_a_container(kind, name, owner, outlives_it, suspect):
+    found = containers(kind)[name]
+    assert (found.owner, found.outlives_it, found.suspect) == (owner, outlives_it, suspect)
+    assert ([it.own_pid for it in found.server], found.other) == (["1"], ())
+
+
+def test_unit_that_runs_a_container_without_a_name_is_a_suspect_of_that_one_alone():
+    (name,) = (name for name, it in containers("docker").items() if "unnamed" in it.suspect)
+    assert name.count("_") == 1, "Docker has chosen it"
+
+
+def test_container_shows_its_ports_and_mounts_and_one_in_a_restart_loop_has_no_process():
+    found = containers("docker")
+    plain = found["plain"]
+    assert ({(it.inner, it.outer) for it in plain.published}, plain.server[0].ports) == (
+        {("6379/tcp", "7000")},
+        ("6379",),
+    )
+    assert (plain.mount, plain.removes, found["direct"].removes) == ({"/data": "/srv"}, False, True)
+    assert (found["loop"].server, found["loop"].other, found["mixed_app_1"].other) == ((), (), ("sleep",))
+    assert [it for it in ask("docker", "containers").service if "/" in it] == ["docker/inner"]
+
+
+def test_restart_policy_starts_a_container_at_boot_only_with_docker_or_with_the_unit_of_podman():
+    asked = [("docker", "plain"), ("docker", "watched"), ("podman", "plain")]
+    assert [containers(kind)[name].starts_at_boot for kind, name in asked] == [True, False, False]
+
+
+def test_quadlet_needs_a_reload_and_starts_with_the_default_target():
+    facts = ask("podman", "containers")
+    assert (facts.changed, facts.disabled, facts.unanswered) == (("store",), {}, ())
+
+
+@pytest.mark.parametrize(
+    ("failing", "answer", "told"),
+    [
+        ("docker ps", (124, "", ""), "docker ps has failed (no answer in time)"),
+        ("docker container inspect", (1, "[]", "Cannot connect\nmore"), "docker inspect has failed (Cannot connect)"),
+        ("systemctl show -- *", (1, "", "Connection timed out"), "systemctl show has failed (Connection timed out)"),
+    ],
+)
+def test_question_that_fails_is_no_answer(failing, answer, told):
+    facts = ask("docker", "containers", failing, answer)
+    assert (facts.container, set(facts.unanswered)) == ((), {told})
+
+
+def test_units_and_packages_of_debian():
+    facts = ask("debian", "packages")
+    assert (list(facts.own.values()), facts.unit["redis"]) == (["redis-server", "redis-sentinel"], "redis-server")
+    assert (facts.disabled, facts.dependent["redis-server"]) == ({"redis-sentinel": "disabled"}, ("app", "web"))
+    assert ("nope" in facts.service, facts.by_hand, facts.container, facts.unanswered) == (False, (), (), ())
+    assert (set(facts.owner.values()), facts.held, facts.unlisted) == ({"redis-tools"}, ("redis-sentinel",), ("nope",))
+    assert facts.own_package == tuple(facts.available) == ("redis-sentinel", "redis-server", "redis-tools")
+    assert facts.available["redis-server"] == f"{facts.installed['redis-server']}+lab1"
+    assert sorted(it.ports for it in facts.process) == [("26379",), ("6379",), ("7000",)]
+
+
+def test_packages_of_rpm():
+    facts = ask("dnf", "packages")
+    assert (facts.own_package, facts.no_package) == (("redis",), ("nope",))
+    assert (facts.installed, facts.available) == ({"redis": "7.0.15-1.el9"}, {"redis": "7.0.15-2.el9"})
+
+
+def test_server_in_the_unit_of_ssh_was_started_by_hand():
+    facts = ask("debian", "by hand")
+    assert (facts.within, facts.own) == ({facts.by_hand[0]: "ssh"}, {})
+
+
+@pytest.mark.parametrize(
+    ("kind", "name", "said", "is_looping", "has_given_up"),
+    [
+        ("debian", "bad unit", "bad.service:2: Failed to resolve unit specifiers (hidden)", False, False),
+        ("debian", "crash", "crashed by signal: 11", False, True),
+        ("docker", "loop", "Bad directive", True, False),
+        ("podman", "loop", "Bad directive", True, True),
+        ("docker", "log inside", "Error loading ACLs", False, True),
+        ("docker", "removed", "", False, False),
+    ],
+)
+def test_why_a_server_is_down(kind, name, said, is_looping, has_given_up):
+    seen = ask(kind, name)
+    assert (seen.is_down, seen.is_looping, seen.has_given_up) == (True, is_looping, has_given_up)
+    assert [said in line for line in seen.said].count(True) == bool(said), seen.said
+    assert len(seen.said) <= 2
