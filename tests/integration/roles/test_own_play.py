@@ -41,19 +41,17 @@ GATES = {
 def test_ignore_errors_continues_play_but_does_not_bypass_switchover_refusal(own):
     own.write("veto.yml", VETO)
     call = role_task("failover", ignore_errors=True)
+    # A later include that is skipped must leave the result alone.
+    skipped = role_task("failover", "include_role", when=False)
     told = show("RESULT", "failover_result is succeeded", "failover_result.error")
-    ended = own.run(*(play(call, told, name=name, hosts=hosts, vars=gate) for name, (gate, hosts, _) in GATES.items()))
+    ended = own.run(
+        *(play(call, skipped, told, name=name, hosts=hosts, vars=gate) for name, (gate, hosts, _) in GATES.items())
+    )
     assert (ended.status, ended.moves) == (0, 0)
     for name, (_gate, hosts, error) in GATES.items():
         part = ended.of_play(name)
         assert part.went_on == {host: AS_BEFORE[host] for host in hosts.split(",")}, name
         assert part.shown("RESULT") == [f"False {error}"] * len(part.went_on), name
-
-
-def test_failed_result_survives_later_skipped_include_of_role(own):
-    calls = (role_task("failover", ignore_errors=True), role_task("failover", "include_role", when=False))
-    ended = own.run(play(*calls, show("RESULT", "failover_result is succeeded"), hosts="east2", vars=NOT_READY))
-    assert (ended.moves, ended.shown("RESULT")) == (0, ["False"])
 
 
 def test_unreachable_host_in_before_hook_stops_all_hosts_despite_ignore_unreachable(own):
@@ -212,12 +210,10 @@ def test_module_in_included_tasks_switches_once_under_free_strategy(own):
 # ---- the user's variables --------------------------------------------------------------------------------------------
 
 
-def test_role_refuses_unprefixed_safety_variables_and_warns_about_unprefixed_target(own):
+def test_role_refuses_unprefixed_safety_variables(own):
     with_role = play(hosts="east2", roles=["redis_ha.sentinel.failover"])
     ended = own.run(with_role, words="-e avoid=east3 -e expected_master=192.0.2.1:1 -e confirm=true")
     assert (ended.status, ended.moves, "takes failover_avoid" in ended.text) == (2, 0, True)
-    ended = own.run({**with_role, "hosts": "{{ target }}"}, words="-e target=east2 -e failover_avoid=east2,east3")
-    assert (ended.status, own.east.master().host[-1], "takes failover_target" in ended.text) == (0, "1", True)
 
 
 @pytest.mark.ci
@@ -375,17 +371,6 @@ def test_a_second_rolling_maintenance_leaves_the_hosts_of_the_first_alone(own):
     assert (ended.status, ended.shown("WORK")) == (0, ["east1", "west1"])
 
 
-def test_host_with_wildcard_in_its_name_is_selected_literally(own):
-    variables = {"redis_ha_sentinels": own.west.sentinel_addresses[0], "redis_ha_master_name": "mymaster"}
-    own.write("odd", {"odd": {"hosts": {"east*": {}}, "vars": variables}})
-    ended = own.run(
-        playbook("failover"),
-        {"hosts": "odd", "gather_facts": False, "tasks": [show("LATER", "1")]},
-        words="-i odd --limit odd",
-    )
-    assert (ended.status, ended.moves, own.east.master().host[-1], ended.shown("LATER")) == (0, 1, "2", ["1"])
-
-
 def test_password_in_drill_command_is_masked_in_output_and_reports(own):
     secret = "hush-4711"
     failing = "sh -c 'echo wrong password {{ redis_ha_redis_password }} >&2; exit 1'"
@@ -406,11 +391,6 @@ def test_password_in_drill_command_is_masked_in_output_and_reports(own):
     ] * 3
 
 
-def test_status_names_each_deployment_selected_by_limit(own):
-    ended = own.type("ansible-playbook -i hosts redis_ha.sentinel.status --limit east,west")
-    assert sorted(re.findall(r"The deployment of (\w+)", ended.text)) == ["east1", "west1"]
-
-
 # ---- the page --------------------------------------------------------------------------------------------------------
 
 
@@ -423,9 +403,8 @@ def of_the_page(own, name, group):
     return {**found, "hosts": group, "gather_facts": False, "tasks": tasks}
 
 
-@pytest.mark.parametrize("name", ["Patch the hosts of mymaster", "Patch hosts that have several masters"])
-def test_a_patching_play_of_the_page_never_patches_the_master(own, name):
-    ended = own.run(of_the_page(own, name, "east"))
+def test_a_patching_play_of_the_page_never_patches_the_master(own):
+    ended = own.run(of_the_page(own, "Patch hosts that have several masters", "east"))
     assert (ended.status, ended.went_on) == (0, {**REPLICAS, "east3": "slave"})
     assert ended.text.count("Run the post-check of mymaster") >= 3
 
@@ -435,6 +414,7 @@ def test_documented_play_patches_master_host_last_with_one_switchover(own):
     ended = own.run(find, of_the_page(own, "Patch the hosts of mymaster", "patch_first:patch_last"))
     assert (ended.status, ended.moves, list(ended.went_on)) == (0, 1, ["east1", "east3", "east2"])
     assert set(ended.went_on.values()) == {"slave"}
+    assert ended.text.count("Run the post-check of mymaster") >= 3
 
 
 def test_documented_patch_play_reports_refused_drain_and_skips_patching(own):

@@ -152,6 +152,7 @@ def test_limit_to_staging_is_refused_when_hosts_inherit_production_sentinels(sit
 def test_limit_matching_multiple_deployments_works_for_status_but_not_drain(site):
     status, output = site.run("status --limit redis", ANSIBLE_SHOW_CUSTOM_STATS="1")
     assert status == 0
+    assert sorted(re.findall(r"The deployment of (\w+)", output)) == ["prod1", "stg1"]
     assert f'"prod1/mymaster": "{site.production.master().address}"' in output
     assert f'"stg1/mymaster": "{site.staging.master().address}"' in output
     status, output = site.run("drain --limit redis -e drain_hosts=stg1")

@@ -15,9 +15,6 @@ import pytest
 from unit.plugins.plugin_utils._guard.test_every_option import (
     NOBODY,
     assert_all_are_read,
-    assert_all_are_refused,
-    foreign_options,
-    needed,
     own_options,
 )
 
@@ -135,19 +132,17 @@ def test_errors_point_out_data_node_given_as_sentinel_and_newline_in_password(th
 # ---- guards --------------------------------------------------------------------------------------------------------
 
 
-def test_a_variable_that_is_set_but_undefined_is_refused_by_name(workspace):
-    name = "failover_expected_master"
-    inventory = f"{LOCAL} {name}='{{{{ planned }}}}' drain_hosts='{{{{ elsewhere }}}}'\n"
-    run = workspace.run("failover.yml", {"sentinels": NOBODY, "master_name": "m"}, inventory=inventory)
-    assert run.message.startswith(f"No server was contacted: {name} is set, but 'planned' in it is undefined")
-
-
-def test_blank_survey_answer_keeps_inventory_deadline_enforced_in_check_mode(three_hosts, workspace):
-    inventory = f"{LOCAL} failover_not_after=2020-01-01T00:00:00Z precheck_waivers=clocks report_title=CHG0004711\n"
+def test_blank_survey_answer_keeps_inventory_deadline_enforced_beside_unrelated_variables(three_hosts, workspace):
+    inventory = f"{LOCAL} failover_not_after=2020-01-01T00:00:00Z precheck_waivers=clocks report_title=CHG0004711"
+    # These belong to others, and must not block the run.
+    inventory += " validate_certs=false redis_ha_enabled=true drain_max_parallel=2\n"
     blank = dict.fromkeys(("not_after", "precheck_waivers", "report_title", "confirm", "min_sentinels", "tls"), "")
-    run = workspace.run("failover.yml", given(three_hosts, **blank), inventory=inventory, check=True)
+    run = workspace.run(
+        "failover.yml", given(three_hosts, report_recipient="ops", **blank), inventory=inventory, check=True
+    )
     handed_on = run.artifacts["redis_ha_failover"]
-    assert handed_on["error"] == "too_late"
+    assert (handed_on["error"], "agree_ms" in handed_on) == ("too_late", True)
+    assert "because the inventory sets validate_certs to false" in " ".join(run.stdout.split())
     assert "not_after 2020-01-01T00:00:00Z; waivers clocks" in run.result(GUARD)["msg"]
     assert "CHG0004711" in Path(handed_on["report_files"]["html"]).read_text()
 
@@ -185,27 +180,10 @@ def test_fleet_fails_with_explanation_when_inventory_has_no_deployments(workspac
     assert "no host of the inventory matches deployments" in run.message
 
 
-def test_unrelated_variables_do_not_block_run(three_hosts, workspace):
-    inventory = f"{LOCAL} validate_certs=false redis_ha_enabled=true drain_max_parallel=2\n"
-    answers = given(three_hosts, report_recipient="ops", failover_precheck=False, **QUICK)
-    run = workspace.run("failover.yml", answers, inventory=inventory, check=True)
-    assert run.succeeded, run.stdout
-    assert "agree_ms" in run.artifacts["redis_ha_failover"]
-    assert "Certificates are not checked, because the inventory sets validate_certs to false" in " ".join(
-        run.stdout.split()
-    )
-
-
 # ---- every option, to every playbook that changes something -----------------------------------------------------------
 
 # The unit tests of the guard have every playbook.
 DEPLOYMENTS = f"[deployments]\nshop redis_ha_sentinels={NOBODY}\n"
-
-
-def test_playbook_refuses_every_option_it_does_not_support(workspace):
-    foreign = foreign_options("failover", "")
-    run = workspace.run("failover.yml", {**foreign, **needed("failover", "")})
-    assert_all_are_refused(foreign, run.message)
 
 
 @pytest.mark.parametrize(

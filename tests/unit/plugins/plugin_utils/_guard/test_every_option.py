@@ -42,23 +42,6 @@ def needed(playbook, fleet_role):
     return {"sentinels": NOBODY, **required, **({"fleet_role": fleet_role} if fleet_role else {})}
 
 
-def foreign_options(playbook, fleet_role):
-    """A value for each variable that the playbook must refuse."""
-    everything = catalog.role_variables() | catalog.MODULE_OPTIONS | {*catalog.short_names().values(), *DRY_RUN}
-    foreign = everything - catalog.followed(playbook, fleet_role) - RESERVED_BY_ANSIBLE.keys() - set(MASTER_NAME)
-    # Released playbooks run with a site's own variables of these names.
-    foreign -= {"nodes", *(name for name in foreign if name.startswith(("cordon_", "forget_", "recover_")))}
-    rules = {name: rules for role in catalog.ROLES for name, rules in catalog.specs(role).items()}
-    # These are the short names of other playbooks' variables.
-    rules |= {short: rules[name] for name, short in catalog.short_names().items() if name in rules}
-    return {name: unusual("", {"type": "str", **rules.get(name, {}), "default": False}) for name in foreign}
-
-
-def assert_all_are_refused(names, message):
-    assert message.startswith("No server was contacted: "), message
-    assert [name for name in names if not re.search(rf"[:;?] {name} (is not an option|does not make)", message)] == []
-
-
 def own_options(playbook, fleet_role, by_short_names):
     """Return the variables that set every option, and the value that the guard must return for each part and option."""
     role = fleet_role or catalog.CHANGING[playbook]
@@ -83,10 +66,19 @@ def assert_all_are_read(wanted, read):
 
 @pytest.mark.parametrize(("playbook", "fleet_role"), ACTING)
 def test_playbook_refuses_every_option_it_does_not_support(playbook, fleet_role):
-    foreign = foreign_options(playbook, fleet_role)
+    everything = catalog.role_variables() | catalog.MODULE_OPTIONS | {*catalog.short_names().values(), *DRY_RUN}
+    foreign = everything - catalog.followed(playbook, fleet_role) - RESERVED_BY_ANSIBLE.keys() - set(MASTER_NAME)
+    # Released playbooks run with a site's own variables of these names.
+    foreign -= {"nodes", *(name for name in foreign if name.startswith(("cordon_", "forget_", "recover_")))}
+    rules = {name: rules for role in catalog.ROLES for name, rules in catalog.specs(role).items()}
+    # These are the short names of other playbooks' variables.
+    rules |= {short: rules[name] for name, short in catalog.short_names().items() if name in rules}
+    answers = {name: unusual("", {"type": "str", **rules.get(name, {}), "default": False}) for name in foreign}
     with pytest.raises(GuardError) as refused:
-        admit(Plain({**foreign, **needed(playbook, fleet_role)}, {}), Asked(catalog.CHANGING[playbook], playbook))
-    assert_all_are_refused(foreign, str(refused.value))
+        admit(Plain({**answers, **needed(playbook, fleet_role)}, {}), Asked(catalog.CHANGING[playbook], playbook))
+    message = str(refused.value)
+    assert message.startswith("No server was contacted: "), message
+    assert [name for name in foreign if not re.search(rf"[:;?] {name} (is not an option|does not make)", message)] == []
 
 
 @pytest.mark.parametrize(("playbook", "fleet_role"), ACTING)
