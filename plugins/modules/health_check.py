@@ -196,6 +196,11 @@ checks:
       description: If this finding is a symptom, the name of the check that reports the root cause. Otherwise empty.
       type: str
       version_added: 1.3.0
+    waived_by:
+      description: Another check whose waiver also accepts this finding, such as V(persistence).
+      returned: if there is one
+      type: str
+      version_added: 2.1.0
   sample:
     - name: no_tilt
       status: ok

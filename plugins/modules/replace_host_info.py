@@ -48,6 +48,7 @@ options:
   waivers:
     description:
       - Names of checks that may fail when O(compare=true).
+      - V(persistence) also allows the replacement of the only node that saves the data.
     type: list
     elements: str
     default: []

@@ -8,7 +8,8 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from .._model.finding import WARNING, Check, finding, not_known, ok
+from .._model.finding import WARNING, Check, finding, not_known, ok, refusal
+from .._model.hints import WAIVE
 from .._model.identity import is_name
 from .._model.snapshot import Snapshot
 from .._state.access import is_outside_network
@@ -17,20 +18,23 @@ from .._state.saving import how_to_save
 from .difference import shown
 from .spec import CheckSpec
 
+ANNOUNCED_NAME = "announced_name"
 SETTING = "replica-announce-ip"
 
 
 @CheckSpec(
-    "announced_name",
+    ANNOUNCED_NAME,
     "If Sentinel reports the master by host name (`announce-hostnames yes`), the master's `replica-announce-ip` is that"
-    " name. Otherwise Sentinel lists it twice after a failover. This warning does not trigger `fail_on`.",
+    " name. Otherwise Sentinel lists it twice after a failover. Only a warning if the setting cannot be read, or in"
+    " `status`, where it does not trigger `fail_on`.",
     before=142,
-    statuses=(WARNING,),
+    codes=(ANNOUNCED_NAME,),
     warns_in_move=True,
+    waivable_in_move=True,
     is_advisory=True,
 ).of_snapshot
 def check_announced_name(snapshot: Snapshot) -> list[Check]:
-    """Warn if the master, once a replica, would announce an address other than the one that Sentinel monitors.
+    """Find out whether the master, once a replica, would announce another address than the one that Sentinel monitors.
 
     An example is an IP address instead of a host name. Sentinel compares addresses as text, so after a failover it
     lists the old master twice. A later failover can then tell that node to replicate from itself.
@@ -50,20 +54,21 @@ def check_announced_name(snapshot: Snapshot) -> list[Check]:
         if announced == address.host:
             return [ok(f"the master announces itself as {shown(announced)}")]
         has = f"announces itself as {shown(announced)}" if announced else f"has no {SETTING}"
-        cause = f"the master {has}. After"
+        cause, is_certain = f"the master {has}. After", snapshot.has_running_master
     elif is_outside_network(snapshot) and not all(is_name(node.address) for node in snapshot.nodes):
         # Sentinel may switch over although we cannot ask the master. Nodes are usually configured alike.
         cause = f"a replica by its IP address, and the master's {SETTING} cannot be read. Unless it is that name, after"
+        is_certain = False
     else:
         return [not_known("the master's settings could not be read")]
-    return [
-        finding(
-            WARNING,
-            f"Sentinel knows the master as {address}, but {cause} a switchover Sentinel would list it"
-            " twice, which blocks the failback and can stall a later automatic failover",
-            instead_of_announcing(snapshot, address)
-            or f"Before the switchover, on {address}: CONFIG SET {SETTING} {shown(address.host)},"
-            f" and {how_to_save(master)}. If the master has already moved, run redis_ha.sentinel.status, which"
-            " prints the repair.",
-        ).about(address)
-    ]
+    detail = (
+        f"Sentinel knows the master as {address}, but {cause} a switchover Sentinel would list it"
+        " twice, which blocks the failback and can stall a later automatic failover"
+    )
+    remedy = instead_of_announcing(snapshot, address) or (
+        f"Before the switchover, on {address}: CONFIG SET {SETTING} {shown(address.host)}, and {how_to_save(master)}."
+    )
+    if is_certain:
+        return [refusal(ANNOUNCED_NAME, detail, f"{remedy} {WAIVE.format(check=ANNOUNCED_NAME)}").about(address)]
+    later = "If the master has already moved, run redis_ha.sentinel.status, which prints the repair."
+    return [finding(WARNING, detail, f"{remedy} {later}").about(address)]

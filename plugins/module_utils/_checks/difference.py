@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from .._model.abridged import abridged
 from .._model.address import Address
-from .._model.finding import Check, Status
+from .._model.finding import CRITICAL, Check, Status
 from .._model.profile import Profile
 from .._model.snapshot import NodeView
 
@@ -42,6 +42,7 @@ class Difference(NamedTuple):
 
     ``check`` names the check that reports it. ``remedy`` applies to the replica unless it names another node.
     ``prevents_failback`` says that the switchover works, but that its failback is certain to be refused.
+    ``waived_by`` is another check whose waiver also accepts this difference.
     """
 
     check: str
@@ -52,6 +53,7 @@ class Difference(NamedTuple):
     consequence: str
     remedy: str
     prevents_failback: bool = False
+    waived_by: str = ""
 
     def __str__(self) -> str:
         return f"{self.setting} (master: {self.master}, replica: {self.replica}): {self.consequence}"
@@ -107,6 +109,7 @@ def as_check(replica: Address, differences: Sequence[Difference], status: Status
     remedies = dict.fromkeys(it.remedy for it in differences[:MAX_NAMED])
     # A setting can also be wrong on both nodes.
     verb = "has a problem with" if all(it.master == it.replica for it in differences) else "differs from the master in"
+    other_waivers = {it.waived_by for it in differences if it.weight >= Weight.CRITICAL}
     return Check(
         differences[0].check,
         status,
@@ -116,4 +119,5 @@ def as_check(replica: Address, differences: Sequence[Difference], status: Status
             {"setting": it.setting, "master": it.master, "replica": it.replica, "consequence": it.consequence}
             for it in differences[:MAX_ROWS]
         ),
+        waived_by=other_waivers.pop() if status == CRITICAL and len(other_waivers) == 1 else "",
     ).about(replica)

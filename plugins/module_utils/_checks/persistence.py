@@ -9,13 +9,23 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from .._model.finding import WARNING, Check, finding, not_known, ok
+from .._model.snapshot import NodeView
 from .._state.saving import how_to_save
 from .context import CheckContext
 from .spec import CheckSpec
 
+PERSISTENCE = "persistence"
+
+
+def saves_data(node: NodeView) -> bool | None:
+    """Return whether a node has an append-only file or saves snapshots; ``None`` if its settings are not known."""
+    if node.info.get("aof_enabled") == "1" or node.config.get("save"):
+        return True
+    return False if "save" in node.config else None
+
 
 @CheckSpec(
-    "persistence",
+    PERSISTENCE,
     "The master [saves its data](../guides/redis-conf.md#a-master-that-saves-nothing).",
     before=910,
     statuses=(WARNING,),
@@ -24,9 +34,9 @@ def check_persistence(context: CheckContext) -> list[Check]:
     master = context.master
     if master is None or not master.is_master:
         return []
-    if master.info.get("aof_enabled") == "1" or master.config.get("save"):
+    if saves_data(master):
         return [ok("the master is configured to save its data")]
-    if "save" not in master.config:
+    if saves_data(master) is None:
         return [not_known("whether the master saves snapshots (CONFIG GET save)")]
     return [
         finding(

@@ -11,7 +11,7 @@ from __future__ import annotations
 import hashlib
 import os
 import time
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -28,6 +28,9 @@ from .connection import Client
 
 UNFLAGGED_WATCH_S = 0.5
 """How long a master that has ever run an unflagged write is watched for another one."""
+
+MAX_CHANNELS_LISTED = 50_000
+"""A master with more channels is not asked for them, because the reply could exceed what the client reads."""
 
 _SALT = os.urandom(32)
 """Makes the hash of a secret useless outside this process, even if it is ever printed."""
@@ -86,6 +89,20 @@ def with_unflagged_writes(client: Client, statistics: object, profile: Profile) 
     now = unflagged_writes(client, client.query("INFO", "commandstats"), profile)
     rising = tuple(sorted(name.upper() for name, calls in now.items() if calls > before.get(name, 0)))
     return replace(profile, unflagged_writes=now, rising_writes=rising)
+
+
+def with_keyspace_channels(client: Client, info: Mapping[str, str], profile: Profile) -> Profile:
+    """Add to a master's profile the keyspace channels that have subscribers, if it sends such events.
+
+    Raises:
+        LinkError: The node cannot be asked.
+    """
+    count = info.get("pubsub_channels", "")
+    is_listable = count.isdecimal() and int(count) <= MAX_CHANNELS_LISTED
+    if not (is_listable and (profile.settings or {}).get("notify-keyspace-events")):
+        return profile
+    (reply,) = client.query_many([("PUBSUB", "CHANNELS", "__key?????@*__:*")], keep_errors=True)
+    return replace(profile, keyspace_channels=tuple(map(str, reply))) if isinstance(reply, list) else profile
 
 
 def _fingerprint(secret: str) -> str:

@@ -28,6 +28,7 @@ from .._state.access import access_check
 from .connection import Client
 from .error_translation import ClosedError
 from .info_cache import with_info_caches
+from .known_commands import missing_on_replica
 from .loopback import locate_linked, locate_listed, real_addresses_first, unlocated_peers
 from .pool import ConnectionPool
 from .views import ask_node_and_hold, ask_sentinel, ask_settings, error_fields, master_count, not_a_sentinel
@@ -401,10 +402,35 @@ def with_settings(
     own = {node.address: node for snapshot in snapshots.values() for node in own_nodes(snapshot) if node.reachable}
     asked = _ask_nodes(pool, own, lambda client: ask_settings(client, own[client.address], probe), keep_open)
     known = {node.address: node for node in asked}
+    if probe:
+        known.update(_with_missing_commands(pool, snapshots.values(), known, keep_open))
     return {
         name: replace(snapshot, nodes=tuple(known.get(node.address, node) for node in snapshot.nodes))
         for name, snapshot in snapshots.items()
     }
+
+
+def _with_missing_commands(
+    pool: ConnectionPool, snapshots: Iterable[Snapshot], known: Mapping[Address, NodeView], keep_open: bool
+) -> dict[Address, NodeView]:
+    """Return the replicas that lack commands which their masters have run, with those commands in their profiles."""
+    groups = [[known[it.address] for it in own_nodes(snapshot) if it.address in known] for snapshot in snapshots]
+
+    def compare(index: int) -> dict[Address, NodeView]:
+        nodes = {node.address: (node, node.profile) for node in groups[index] if node.profile}
+        masters = [(address, profile) for address, (node, profile) in nodes.items() if node.is_master]
+        found = {
+            address: replace(node, profile=replace(profile, missing_commands=missing))
+            for master, of_master in masters[:1]
+            for address, (node, profile) in nodes.items()
+            if not node.is_master and (missing := missing_on_replica(pool.node(address), pool.node(master), of_master))
+        }
+        for address in () if keep_open else nodes:
+            pool.node(address).close()
+        return found
+
+    answers = pool.gather(range(len(groups)), compare).values()
+    return {address: node for it in answers if not isinstance(it, ServerError) for address, node in it.items()}
 
 
 def with_hellos(pool: ConnectionPool, snapshot: Snapshot) -> Snapshot:

@@ -35,7 +35,7 @@ from .._state.node_state import is_loading
 from .bounded_reads import MAX_ELEMENTS
 from .connection import Client
 from .included_files import included_directives, modules_in_file
-from .profile import profile_of, profile_questions, with_unflagged_writes
+from .profile import profile_of, profile_questions, with_keyspace_channels, with_unflagged_writes
 from .votes import VOTE_QUESTIONS, refused_voter, sentinel_user
 
 QUESTIONS = ("MASTER", "GET-MASTER-ADDR-BY-NAME", "REPLICAS", "SENTINELS", "CKQUORUM")
@@ -318,7 +318,7 @@ def ask_settings(client: Client, view: NodeView, probe: Mapping[str, tuple[objec
     module_paths = () if isinstance(modules, ReplyError) else _module_paths(modules)
     profile = profile_of(replies[len(questions) :], modules) if probe else None
     if profile is not None and view.is_master:
-        profile = with_unflagged_writes(client, replies[-1], profile)
+        profile = with_keyspace_channels(client, view.info, with_unflagged_writes(client, replies[-1], profile))
     return replace(
         view,
         config={

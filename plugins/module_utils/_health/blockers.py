@@ -13,7 +13,7 @@ from .._checks.difference import Weight, as_check
 from .._checks.min_replicas import too_few_after, would_refuse_writes
 from .._checks.takeover.comparison import compare, foresee_failback
 from .._checks.takeover.data import SKIPPED_WRITES
-from .._model.finding import CRITICAL
+from .._model.finding import CRITICAL, refusal
 from .._model.hints import ACCEPT_LOSS
 from .._plan.candidate import HARMS_AS_MASTER
 from .._state.eligibility import assess_for_switchover, assess_replicas, reason_remedy
@@ -31,17 +31,16 @@ def list_promotion_blockers(context: CheckContext) -> list[dict[str, str]]:
         if replica.priority == 0:
             continue
         address = replica.address
-        reasons = [
-            (code, f"{address}: {text}", reason_remedy(snapshot, address, code, max_lag_bytes))
+        checks = [
+            refusal(code, f"{address}: {text}", reason_remedy(snapshot, address, code, max_lag_bytes))
             for code, text in replica.own_reasons
             if code in HARMS_AS_MASTER
         ]
-        checks = list(compare(snapshot, address).obstacles())
+        checks += compare(snapshot, address).obstacles()
         checks += [would_refuse_writes(snapshot, [short])] if (short := too_few_after(snapshot, address)) else []
-        reasons += [(check.name, check.detail, check.remedy) for check in checks]
         rows += [
-            {"address": str(address), "error": code, "detail": detail, "remedy": remedy}
-            for code, detail, remedy in reasons
+            {"address": str(address), "error": it.name, "detail": it.detail, "remedy": it.remedy, **it.other_waiver}
+            for it in checks
         ]
     return rows
 

@@ -13,6 +13,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from .._checks.difference import Weight, described
+from .._checks.persistence import PERSISTENCE
 from .._checks.takeover.comparison import compare
 from .._client.job import Job
 from .._client.snapshots import with_settings
@@ -33,6 +34,7 @@ from .replacement import (
     ReplaceRequest,
     has_unfinished_move,
     pairs_of,
+    require_a_node_that_saves,
     require_majority_despite_silent,
     require_quorum_without,
     sentinels_on,
@@ -135,10 +137,12 @@ def _check_and_add_new_servers(
         require_commands(job, node, COMMANDS)
     for pair in pairs:
         snapshot, _node = admit(job, snapshot, AttachRequest(snapshot.master_name, pair.new, request.accept_loss))
-    if request.compare and pairs:
-        snapshot = with_settings(job.pool, {"": snapshot}, PROBED_COMMANDS)[""]
-        for pair in pairs:
-            _require_takeover(job, snapshot, pair, request)
+    if pairs:
+        snapshot = with_settings(job.pool, {"": snapshot}, PROBED_COMMANDS if request.compare else None)[""]
+    if PERSISTENCE not in request.waivers:
+        require_a_node_that_saves(snapshot, pairs)
+    for pair in pairs if request.compare else ():
+        _require_takeover(job, snapshot, pair, request)
     return snapshot
 
 

@@ -12,14 +12,17 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
+from .._checks.persistence import PERSISTENCE, saves_data
 from .._model.address import Address
 from .._model.condition import Condition
 from .._model.errors import failure
+from .._model.hints import TO_WAIVERS
 from .._model.identity import own_nodes
 from .._model.snapshot import SentinelView, Snapshot
 from .._model.wording import joined
 from .._state.deployment_state import Situation, deployment_state
 from .._state.node_state import SILENT, node_state
+from .._state.saving import how_to_save
 
 
 class ReplaceRequest(NamedTuple):
@@ -93,6 +96,29 @@ def require_majority_despite_silent(snapshot: Snapshot, host: str) -> None:
             f"without {joined(view.address for view in leaving)}, {snapshot.master_name} would have {len(staying)} of"
             f" the {majority} Sentinels that a majority needs. The Sentinels' list of voters still includes"
             f" {joined(silent) or 'another Sentinel'}, which could not be queried or did not know this master",
+        )
+
+
+def require_a_node_that_saves(snapshot: Snapshot, pairs: Sequence[Pair]) -> None:
+    """Fail if only nodes that are to be replaced save the data. ``snapshot`` has the new servers, too.
+
+    Raises:
+        RefusedError: No node would save the data afterwards.
+    """
+    leaving = [node for pair in pairs if (node := snapshot.node(pair.old)) is not None]
+    new = [node for pair in pairs if (node := snapshot.node(pair.new)) is not None]
+    staying = [node for node in (*own_nodes(snapshot), *new) if node not in leaving and node.reachable]
+    saving = [node for node in leaving if saves_data(node)]
+    if saving and all(saves_data(node) is False for node in staying):
+        setting = (
+            "appendonly yes" if saving[0].info.get("aof_enabled") == "1" else f"save '{saving[0].setting('save')}'"
+        )
+        raise failure(
+            PERSISTENCE,
+            f"only {joined(it.address for it in saving)} saves the data of {snapshot.master_name}, and no node would"
+            " after the replacement",
+            remedy=f"On {joined(it.new for it in pairs)}: CONFIG SET {setting}, and {how_to_save(*new)}."
+            f" If you can afford to lose the data, add {PERSISTENCE}{TO_WAIVERS}",
         )
 
 

@@ -67,9 +67,14 @@ class Remedy(str):
     commands: list[Shell]
 
     def __new__(cls, *steps: str | Shell | None) -> Remedy:
-        remedy = super().__new__(cls, " ".join(str(step) for step in steps if step))
+        remedy = super().__new__(cls, "".join(f"{step}{_gap_after(step)}" for step in steps if step)[:-1])
         remedy.commands = list(_find_shell_commands(steps))
         return remedy
+
+
+def _gap_after(step: str | Shell) -> str:
+    """Return a line break after advice that ends with a value to fill in, since a full stop would be copied with it."""
+    return "\n" if str(step).endswith("=HOST:PORT") else " "
 
 
 def with_reminder(line: str, missing: Iterable[str]) -> str:
@@ -165,5 +170,5 @@ def _inline_yaml(value: object) -> str:
 def steps_of(remedy: str, commands: Sequence[str]) -> list[tuple[str, bool]]:
     """Split the text of a remedy into prose and commands. Return pairs of a part and whether it is a command."""
     longest_first = "|".join(map(re.escape, sorted(commands, key=len, reverse=True)))
-    parts = re.split(f" ?({longest_first}) ?", remedy) if commands else [remedy]
+    parts = re.split(f" ?({longest_first}) ?|\n" if commands else "\n", remedy)
     return [(part, part in commands) for part in parts if part]

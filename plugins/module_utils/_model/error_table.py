@@ -390,6 +390,15 @@ SECTIONS = (
                 "master's clients.",
                 _EQUALISE,
             ),
+            "announced_name": Row(
+                "Sentinel knows the master by a [host name](../guides/connecting.md#host-names) that the master does "
+                "not announce, and would list it twice after the switchover.",
+                _EQUALISE,
+            ),
+            "persistence": Row(
+                "The host that is to be replaced has the only node that saves the data.",
+                _EQUALISE,
+            ),
             "module_arguments": Row(
                 "A node gets [modules on its command line](../guides/containers.md#modules-on-the-command-line), and "
                 "could not start again after the switchover.",

@@ -46,6 +46,7 @@ class Check:
         differences: The rows of a table: setting, master, replica, consequence. Only checks that compare have some.
         servers: The servers that the finding is about, so that no code has to look for them in ``detail``.
         caused_by: The name of the check that reports the root cause, if this finding is only a symptom.
+        waived_by: Another check whose waiver also accepts this finding.
     """
 
     name: str
@@ -55,6 +56,7 @@ class Check:
     differences: tuple[Mapping[str, str], ...] = field(default=(), hash=False)
     servers: tuple[Address, ...] = field(default=(), compare=False)
     caused_by: str = field(default="", compare=False)
+    waived_by: str = field(default="", compare=False)
 
     def about(self, *servers: Address) -> Check:
         """Return a copy of the finding that records which servers it concerns."""
@@ -71,7 +73,12 @@ class Check:
 
     def as_row(self) -> dict[str, Any]:
         """Return the finding as ``health_check`` and ``status_info`` return it, with every documented key."""
-        return {"differences": [], **self.as_reason(), "caused_by": self.caused_by}
+        return {"differences": [], **self.as_reason(), "caused_by": self.caused_by, **self.other_waiver}
+
+    @property
+    def other_waiver(self) -> dict[str, str]:
+        """The result key ``waived_by``, which only a finding that has such a waiver gets."""
+        return {"waived_by": self.waived_by} if self.waived_by else {}
 
 
 def ok(detail: str) -> Check:

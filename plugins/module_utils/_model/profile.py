@@ -88,6 +88,10 @@ class Profile:
         rising_writes: Those of these commands whose count rose while the node was watched, in upper case.
         has_only_failed_rewrites: Whether it has run ``CONFIG REWRITE``, and never with success. Only a master is asked,
             and it tells from Redis 7.0 on.
+        keyspace_channels: The channels of keyspace events that have a subscriber. Only a master that sends such events
+            is asked. No command shows the patterns of ``PSUBSCRIBE``.
+        missing_commands: The commands that its master has and has run, and that it does not know by that name, each
+            with whether a client was calling it during the checks. Only a replica has some.
     """
 
     settings: Mapping[str, str] | None = field(default=None, repr=False)
@@ -100,6 +104,8 @@ class Profile:
     unflagged_writes: Mapping[str, int] = field(default_factory=dict)
     has_only_failed_rewrites: bool = False
     rising_writes: tuple[str, ...] = ()
+    keyspace_channels: tuple[str, ...] = field(default=(), repr=False)
+    missing_commands: Mapping[str, bool] = field(default_factory=dict)
 
     @property
     def has_flagged_search_writes(self) -> bool:
@@ -156,6 +162,14 @@ def parse_commands(text: str) -> frozenset[str]:
     A command that was only ever rejected is listed there with zero calls, and is left out.
     """
     return frozenset(name.lower() for name in re.findall(r"^cmdstat_([^:\s]+):calls=[1-9]", text, re.M))
+
+
+def count_calls(text: str) -> Counter[str]:
+    """Return how often each command has run, with its subcommands, from ``INFO commandstats``."""
+    calls: Counter[str] = Counter()
+    for name, count in re.findall(r"^cmdstat_([^:|\s]+)\S*?:calls=(\d{1,20})", text, re.M):
+        calls[name.lower()] += int(count)
+    return calls
 
 
 def has_only_failed_rewrites(text: str) -> bool:

@@ -45,8 +45,21 @@ def _syncs_less(master: str, replica: str) -> bool:
     return master == "always" or replica == "no"
 
 
+_ALL_EVENTS = "g$lshzxetd"
+"""The classes of keyspace events that ``A`` stands for."""
+_CLASS_OF_EVENT = {"expired": "x", "evicted": "e", "del": "g", "expire": "g", "set": "$", "new": "n", "keymiss": "m"}
+
+
 def _fewer_events(master: str, replica: str) -> bool:
-    return bool(set(master) - set(replica.replace("A", "Ag$lshzxetd")))
+    return bool(set(master) - set(replica.replace("A", f"A{_ALL_EVENTS}")))
+
+
+def misses_events(master: str, replica: str, channel: str) -> bool:
+    """Return whether a keyspace channel gets events with the master's ``notify-keyspace-events`` that the replica's lacks."""
+    kind = "E" if channel.startswith("__keyevent@") else "K"
+    ours, theirs = (set(it.replace("A", _ALL_EVENTS)) - {"K", "E"} if kind in it else set() for it in (master, replica))
+    wanted = _CLASS_OF_EVENT.get(channel.partition(":")[2]) if kind == "E" else None
+    return wanted in ours - theirs if wanted else bool(ours - theirs)
 
 
 class Setting(NamedTuple):

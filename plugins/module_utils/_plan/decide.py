@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
+from .._checks.announced_name import ANNOUNCED_NAME, check_announced_name
 from .._checks.config_files import failing_starts
 from .._checks.diagnosis import diagnose, diagnosed
 from .._checks.holds import check_no_hold
@@ -110,7 +111,8 @@ def _decide(snapshot: Snapshot, request: Request, unsubscribed: Collection[Addre
     hard = [Required.TO_MOVE] if lossy else [Required.TO_MOVE, Required.FOR_NO_LOSS]
     _require(unmet(snapshot, *hard))
     plan = plan_move(choose_move(snapshot, request, old_master, unsubscribed), repairs)
-    _require(failing_starts(snapshot, request.waivers))
+    misnamed = [] if ANNOUNCED_NAME in request.waivers else check_announced_name(snapshot)
+    _require([*failing_starts(snapshot, request.waivers), *misnamed])
     crash = crash_after_demotion(snapshot)
     risks = (*([warning(crash)] if crash else []), *_risks(snapshot, request, plan))
     return replace(plan, notes=(*notes, *risks, *_failed_rewrites(snapshot.node(old_master), request), *plan.notes))

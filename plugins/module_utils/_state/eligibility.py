@@ -40,6 +40,8 @@ IN_MAINTENANCE = "target_in_maintenance"
 NO_EVICTION = "noeviction"
 NEARLY_FULL = 0.9
 """Above this fraction of ``maxmemory``, a server without eviction will soon refuse writes."""
+FULL_CACHE_MARGIN = 1.1
+"""The replica of a full cache is a little above the limit, because only the master evicts."""
 
 SENTINEL_PING_MAX_AGE_MS = 5_000
 """Sentinel promotes no replica whose last valid PONG is older than this: five periods of 1 s (``sentinelSelectSlave``).
@@ -285,6 +287,25 @@ def _maxmemory(node: NodeView) -> int:
     """Return a node's limit in bytes, or 0. ``INFO`` shows it also to a user who may not send ``CONFIG GET``."""
     shown = node.info.get("maxmemory", "")
     return node.number("maxmemory") or (int(shown) if shown.isdecimal() else 0)
+
+
+def own_memory_bytes(node: NodeView) -> int:
+    """Return the memory that counts against a node's ``maxmemory``, without the buffers of its present clients."""
+    used, *others = (node.info.get(it, "") for it in ("used_memory", "mem_not_counted_for_evict", "mem_clients_normal"))
+    return int(used) - sum(int(it) for it in others if it.isdecimal()) if used.isdecimal() else 0
+
+
+def outgrows_its_limit(replica: NodeView, master: NodeView) -> bool:
+    """Return whether the master's data fit into a replica's ``maxmemory``, but the replica's own copy of them does not.
+
+    The same keys can need much more memory with other encodings, or in another version.
+    """
+    limit, masters_limit, on_master = _maxmemory(replica), _maxmemory(master), own_memory_bytes(master)
+    # After a full resync, a replica may still be freeing its former data.
+    if not limit or _size_reasons(replica, master) or replica.info.get("lazyfree_pending_objects", "0") != "0":
+        return False
+    is_full = bool(masters_limit) and on_master > NEARLY_FULL * masters_limit
+    return own_memory_bytes(replica) > (FULL_CACHE_MARGIN * max(limit, on_master) if is_full else limit)
 
 
 def _size_reasons(node: NodeView, master: NodeView | None) -> list[tuple[str, str]]:

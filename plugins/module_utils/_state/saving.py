@@ -53,7 +53,8 @@ def how_to_load_from_file(paths: Iterable[str]) -> str:
     lines = ", ".join(f"'loadmodule {path.replace('//', '/')}'" for path in paths)
     return (
         f"give its file exactly one line for each module, with any arguments: {lines}. Then start it without"
-        " --loadmodule. In the official Redis image, set the entrypoint to redis-server and the user to redis."
+        " --loadmodule. In the official Redis image, set the user to redis, and replace the entrypoint and the command"
+        " with sh -c 'umask 077 && exec redis-server FILE', which keeps the file private as the image does."
     )
 
 

@@ -16,6 +16,7 @@ from contextlib import closing
 from dataclasses import replace
 from typing import Any, Callable, TypeVar
 
+from .._checks.announced_name import ANNOUNCED_NAME
 from .._checks.config_files import FAILING_STARTS
 from .._checks.context import BEFORE, CheckContext, Thresholds
 from .._checks.diagnosis import diagnose
@@ -46,6 +47,9 @@ REFUSALS_COUNTED_S = 1.5
 """How long a replica that has ever refused a write is watched. That finds a client which writes once a second."""
 RETRY_AFTER_S = 0.25
 _T = TypeVar("_T")
+
+_ONLY_WARN = (*FAILING_STARTS, ANNOUNCED_NAME)
+"""Checks that refuse a switchover, but that users may waive for good. The status takes no waivers."""
 
 
 def examine_one(pool: ConnectionPool, master_name: str, thresholds: Thresholds) -> Examined:
@@ -163,7 +167,6 @@ def _examine_snapshot(
         counted_until_s += clock.now_s() - began_s
     context = probed_context(pool, snapshot, clock, BEFORE, thresholds)
     checks = [check for check in examine(context, BEFORE) if check.name not in MAY_BE_DELIBERATE]
-    # The status takes no waivers, and a node with a read-only file needs one for good.
-    checks = [replace(it, status=WARNING) if it.name in FAILING_STARTS and it.status != OK else it for it in checks]
+    checks = [replace(it, status=WARNING) if it.name in _ONLY_WARN and it.status != OK else it for it in checks]
     checks += _refused_writes(pool, context, counted_until_s)
     return Examined(context, with_restart(snapshot, with_outage(snapshot, checks)), planned(context))

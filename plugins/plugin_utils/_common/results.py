@@ -9,7 +9,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
 from ...module_utils._model.deliberate import MAY_BE_DELIBERATE
@@ -18,7 +18,9 @@ from .text import listed
 Result = Mapping[str, Any]
 
 TAKEOVER = ("takeover_data", "takeover_users", "takeover_replication", "takeover_modules", "takeover_settings")
-"""Checks of what a replica would do as the master. They do not matter to a run in which the master stays."""
+"""The checks that compare a replica with the master."""
+OF_A_SWITCHOVER = (*TAKEOVER, "announced_name")
+"""Checks of what the nodes would do in their new roles. They do not matter to a run in which the master stays."""
 NOT_KNOWN_WHY = "no message was returned"
 DEFERRED = "The run stops here. Its last task says why."
 """The message of a task whose role fails again after its summary, and gives the cause and the remedy then."""
@@ -60,6 +62,12 @@ def is_waived(name: str, status: str, waivers: Collection[str]) -> bool:
     return name in waivers and (status == "critical" or (status == "warning" and name in MAY_BE_DELIBERATE))
 
 
+def effective_waivers(checks: Iterable[Result], waivers: Collection[str]) -> list[str]:
+    """Return ``waivers``, with each that stands in for another check (``waived_by``) replaced by that check's name."""
+    covered = {it["waived_by"]: it["name"] for it in checks if it.get("waived_by")}
+    return list(dict.fromkeys(covered.get(name, name) for name in waivers))
+
+
 def waive(health: Result, waivers: Any) -> dict[str, Any]:
     """Return a copy of a health_check result in which the waived findings have the status ``waived``.
 
@@ -67,7 +75,7 @@ def waive(health: Result, waivers: Any) -> dict[str, Any]:
     """
     if "checks" not in health:
         return dict(health)
-    names = listed(waivers)
+    names = effective_waivers(health["checks"], listed(waivers))
     checks = [
         {**check, "status": "waived"} if is_waived(check["name"], check["status"], names) else check
         for check in health["checks"]

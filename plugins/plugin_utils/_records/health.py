@@ -13,7 +13,7 @@ from dataclasses import dataclass
 
 from ...module_utils._model.finding import NOT_KNOWN
 from ...module_utils._model.versions import version_text
-from .._common.results import Result
+from .._common.results import Result, effective_waivers
 from .task import TaskResult
 
 OK = "ok"
@@ -149,7 +149,8 @@ class Health(TaskResult):
 
     def unwaived(self, waivers: Collection[str]) -> list[Check]:
         """Return the checks that failed and are not waived."""
-        return [check for check in self.problems if check.name not in waivers]
+        waived = effective_waivers(self.raw.get("checks") or (), waivers)
+        return [check for check in self.problems if check.name not in waived]
 
     @property
     def passed(self) -> int:

@@ -13,7 +13,15 @@ from typing import Any
 
 from ...module_utils._model.command_line import steps_of
 from ...module_utils._model.condition import DENIES_ACCESS
-from .._common.results import NOT_KNOWN_WHY, TAKEOVER, Result, is_waived, unless_skipped, waive
+from .._common.results import (
+    NOT_KNOWN_WHY,
+    OF_A_SWITCHOVER,
+    Result,
+    effective_waivers,
+    is_waived,
+    unless_skipped,
+    waive,
+)
 from .._records.health import Check, Health, root_causes
 from .._records.parser import parse
 from .._terminal.checks import check_lines
@@ -21,7 +29,7 @@ from .._terminal.clients import client_lines
 
 CURED_BY_A_MOVE = ("master_writable",)
 """Checks that fail because of the master's host. A switchover fixes them, so they do not block it."""
-REPEATED_BY_A_MOVE = (*TAKEOVER, "included_users", "module_arguments")
+REPEATED_BY_A_MOVE = (*OF_A_SWITCHOVER, "included_users", "module_arguments")
 """Checks of harm that only a switchover does. The module failover refuses for them too, if the master has to move."""
 
 
@@ -46,6 +54,7 @@ def precheck(result: Result, options: Result, before_a_move: bool = False, is_ve
     if "checks" not in result:
         return {"lines": [], "failure": result.get("msg") or NOT_KNOWN_WHY}
     health = parse(Health, result)
+    options = {**options, "waivers": effective_waivers(result["checks"], options["waivers"])}
     waivers = waivers_for_a_move(health, options["waivers"]) if before_a_move else options["waivers"]
     failed = {check.name for check in health.unwaived(waivers)}
     left = failed if options.get("may_stay") and failed.issubset(REPEATED_BY_A_MOVE) else ()

@@ -8,6 +8,7 @@
     new_host: "{{ __replace_host_options.new }}"
     ports: "{{ __replace_host_options.ports }}"
     accept_loss: "{{ __replace_host_options.accept_loss }}"
+    waivers: "{{ __replace_host_options.waivers }}"
     rewrite_config: "{{ __replace_host_options.rewrite_config }}"
     not_after: "{{ __replace_host_options.not_after | default(omit, true) }}"
   delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"

@@ -267,18 +267,24 @@ def listed_hosts(deployment: Deployment) -> list[list[str]]:
 def test_remedy_for_unannounced_master_hostname_makes_switchover_and_failback_work(server: str, tmp_path: Path) -> None:
     with monitored_by_name(tmp_path, server) as deployment:
         a, b, _c = deployment.nodes()
-        (warning,) = unexpected_checks(succeed(deployment, "health_check", **MAP)["checks"])
-        assert (warning["name"], warning["status"]) == ("announced_name", "warning")
-        assert warning["remedy"] in " ".join(succeed(deployment, "failover", check_mode=True, **MAP)["notes"])
-        assert warning["detail"] in succeed(deployment, "status_info", fail_on="warning", **MAP)["msg"]
-        follow_remedy(warning["remedy"], a)
+        (finding,) = unexpected_checks(run(deployment, "health_check", **MAP)["checks"])
+        assert (finding["name"], finding["status"]) == ("announced_name", "critical")
+        refused = run(deployment, "failover", **MAP)
+        assert (refused["outcome"], refused["error"]) == ("refused", "announced_name")
+        assert (
+            run(deployment, "drain", hosts=[NAMES[0]], check_mode=True, **MAP)["masters"][0]["error"]
+            == "announced_name"
+        )
+        assert succeed(deployment, "failover", target=a.address, **MAP)["outcome"] == "unchanged"
+        assert finding["detail"] in succeed(deployment, "status_info", fail_on="warning", **MAP)["msg"]
+        follow_remedy(refused["remedy"], a)
         assert findings(deployment, **MAP) == {}
         switch(deployment, b, **MAP)
         assert sorted(row[0] for row in b.command("ROLE")[2]) == [HOSTS[2], NAMES[0]]
         switch(deployment, a, **MAP)
 
 
-def test_master_with_unannounced_unresolvable_hostname_gets_warning_and_address_map_hint(tmp_path: Path) -> None:
+def test_master_with_unannounced_unresolvable_hostname_is_refused_after_the_address_map_hint(tmp_path: Path) -> None:
     with monitored_by_name(tmp_path, "redis-7.0") as deployment:
         a, *replicas = deployment.nodes()
         refused = run(deployment, "failover", check_mode=True)
@@ -286,8 +292,7 @@ def test_master_with_unannounced_unresolvable_hostname_gets_warning_and_address_
         address_map = refused["remedy"].rpartition("address_map=")[2].replace("HOST:PORT", a.address)
         for replica, name in zip(replicas, NAMES[1:], strict=True):
             replica.command("CONFIG", "SET", "replica-announce-ip", name)
-        notes = succeed(deployment, "failover", check_mode=True, address_map=address_map)["notes"]
-        assert any(note.startswith("warning: Sentinel knows the master as") for note in notes), notes
+        assert run(deployment, "failover", check_mode=True, address_map=address_map)["error"] == "announced_name"
 
 
 def test_dry_run_that_leaves_the_switchover_to_sentinel_names_address_map_and_the_name_to_announce(
@@ -295,6 +300,8 @@ def test_dry_run_that_leaves_the_switchover_to_sentinel_names_address_map_and_th
 ) -> None:
     with monitored_by_name(tmp_path, "valkey-9.1") as deployment:
         a, b, _c = deployment.nodes()
+        remedies = run(deployment, "failover", check_mode=True)["remedy"].splitlines()
+        assert [remedies[0][-10:], remedies[1][:14]] == ["=HOST:PORT", "To switch over"]
         planned = succeed(deployment, "failover", strategy="coordinated", check_mode=True)
         (to_announce,) = (note for note in planned["notes"] if "replica-announce-ip" in note)
         (to_map,) = (note for note in planned["notes"] if "address_map=" in note)
@@ -312,7 +319,7 @@ def test_remedy_for_old_master_listed_by_both_hostname_and_ip_enables_failback(
 ) -> None:
     with monitored_by_name(tmp_path, server) as deployment:
         a, b, c = deployment.nodes()
-        switch(deployment, b, **MAP)
+        switch(deployment, b, waivers=["announced_name"], **MAP)
         deployment.wait_for(lambda: listed_hosts(deployment) == [[a.host, c.host, NAMES[0]]] * 3, 40, "both entries")
         refused = run(deployment, "failover", target=a.address, **MAP)
         assert refused["error"] == "one_address"

@@ -24,6 +24,7 @@ from ..clocks import compare_clocks, early_expiry
 from ..context import CheckContext, once_per_context
 from ..difference import Difference, Pair, Weight, as_check, described
 from ..spec import CheckSpec
+from .commands import compare_commands
 from .data import DATA, compare_data
 from .modules import MODULES, compare_modules
 from .replication import REPLICATION, compare_replication
@@ -51,8 +52,8 @@ class Aspect(NamedTuple):
 ASPECTS = {
     DATA: Aspect(
         compare_data,
-        "Each replica has [the master's data](#the-comparison-with-the-master), would keep them as the master, and has "
-        "no keys of its own. A warning if the master has more loaded scripts.",
+        "Each replica has [the master's data](#the-comparison-with-the-master), would keep them as the master, also "
+        "within its `maxmemory`, and has no keys of its own. A warning if the master has more loaded scripts.",
         "no difference was found between the data of the compared replicas and the master",
     ),
     USERS: Aspect(
@@ -77,8 +78,8 @@ ASPECTS = {
     SETTINGS: Aspect(
         compare_settings,
         "Each replica has the master's settings. Critical if only the master saves its data, if the replica lacks a "
-        "port that clients use, if the master's load exceeds its `maxclients`, `databases` or "
-        "`client-query-buffer-limit`, or if it is nearly full and only it evicts.",
+        "port, a command or keyspace events that clients use, if the master's load exceeds its `maxclients`, "
+        "`databases` or `client-query-buffer-limit`, or if it is nearly full and only it evicts.",
         "no relevant difference was found between the settings of the compared replicas and the master",
         ("settings", "CONFIG GET"),
     ),
@@ -128,7 +129,7 @@ class Comparison(NamedTuple):
         standing = [
             it
             for it in self.at_least(Weight.CRITICAL)
-            if not (accept_loss if it.weight == Weight.LOSS else it.check in waivers)
+            if not (accept_loss if it.weight == Weight.LOSS else it.check in waivers or it.waived_by in waivers)
         ]
         return [as_check(self.address, rows, CRITICAL, how_to_override(rows)) for rows in by_check(standing)]
 
@@ -188,7 +189,7 @@ def foresee_failback(snapshot: Snapshot, old_master: Address | None, new_master:
 
 
 def _compare(pair: Pair) -> Comparison:
-    comparisons = (*(aspect.compare for aspect in ASPECTS.values()), compare_clocks)
+    comparisons = (*(aspect.compare for aspect in ASPECTS.values()), compare_commands, compare_clocks)
     found = sorted((row for find in comparisons for row in find(pair)), key=lambda row: -row.weight)
     # If two comparisons report the same setting, keep the more severe difference.
     heaviest: dict[str, Difference] = {}

@@ -16,8 +16,10 @@ from ..._model.profile import keys_by_database
 from ..._model.snapshot import NodeView
 from ..._model.versions import skipped_commands
 from ..._model.wording import joined
+from ..._state.eligibility import NO_EVICTION, outgrows_its_limit, own_memory_bytes
 from ..._state.saving import how_to_save
 from ..difference import Difference, Pair, Weight, counter
+from .settings import SETTINGS
 
 DATA = "takeover_data"
 OLD_VERSION, SKIPPED_COMMANDS = SKIPPED_WRITES = ("version", "skipped commands")
@@ -34,6 +36,7 @@ def compare_data(pair: Pair) -> Iterator[Difference]:
     yield from list(_version_differences(pair)) or _skipped_commands(pair)
     yield from _search_writes(pair)
     yield from list(_databases(pair)) or _keys(pair)
+    yield from _memory(pair)
     yield from _scripts(pair)
 
 
@@ -149,6 +152,27 @@ def _find_extra_keys(pair: Pair, surplus: int, apart_bytes: int) -> tuple[Weight
         text = "the replica has keys that the master lacks, which applications would see after a switchover"
         return Weight.CRITICAL, text, "replica-read-only" if writable else ""
     return None
+
+
+def _memory(pair: Pair) -> Iterator[Difference]:
+    """Yield a difference if the replica is above its own ``maxmemory``, which it enforces only as the master."""
+    if not outgrows_its_limit(pair.replica, pair.master):
+        return
+    master, replica = own_memory_bytes(pair.master), own_memory_bytes(pair.replica)
+    evicts = pair.replica.info.get("maxmemory_policy") != NO_EVICTION
+    # A tenth more leaves room for the clients, which the replica does not have yet.
+    limit_mb = int(1.1 * replica) // 2**20 + 1
+    yield Difference(
+        DATA if evicts else SETTINGS,
+        Weight.LOSS if evicts else Weight.CRITICAL,
+        "used memory",
+        str(master),
+        str(replica),
+        f"the replica is above its maxmemory of {counter(pair.replica, 'maxmemory')} bytes, and as the master would"
+        f" {'evict keys' if evicts else 'refuse writes'}",
+        f"On {pair.replica.address}: CONFIG SET maxmemory {limit_mb}mb, and {how_to_save(pair.replica)}, if its host has"
+        f" that much memory. Or give it the master's version and encodings, and {COPY_AGAIN}.",
+    )
 
 
 def _scripts(pair: Pair) -> Iterator[Difference]:

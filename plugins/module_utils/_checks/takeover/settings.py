@@ -20,19 +20,26 @@ from ..._model.settings_table import (
     NEEDS_RESTART,
     ON_OR_OFF,
     consequence_within_a_version,
+    misses_events,
 )
 from ..._model.snapshot import NodeView, is_loopback
 from ..._state.eligibility import NEARLY_FULL, NO_EVICTION
 from ..._state.markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
 from ..._state.saving import how_to_save, lacks_config_file
 from ..difference import Difference, Pair, Weight, counter, shown
+from ..persistence import PERSISTENCE
 
 SETTINGS = "takeover_settings"
+
+SAVING = ("appendonly", "save")
 
 FENCED_BY = {"min-replicas-to-write": FENCE_MIN_REPLICAS, "min-replicas-max-lag": FENCE_MAX_LAG}
 
 NEEDED_TO_FOLLOW = ("masterauth", "masteruser", "tls-replication")
 """Settings that only a replica needs. Clearing them to match the master would break replication."""
+
+GUARD_THE_HOST = ("maxmemory", "maxmemory-clients")
+"""Limits that keep a host from running out of memory. A remedy never removes those of the master."""
 
 
 def compare_settings(pair: Pair) -> Iterator[Difference]:
@@ -44,8 +51,10 @@ def compare_settings(pair: Pair) -> Iterator[Difference]:
         master, replica = (_normalize(name, it) for it in (ours[name], theirs[name]))
         weight, consequence = _assess_setting(pair, name, master, replica) if master != replica else (None, "")
         if weight is not None:
-            remedy = _remedy(pair, name)
-            yield Difference(SETTINGS, weight, shown(name), *_shown_values(name, pair), consequence, remedy)
+            found = Difference(
+                SETTINGS, weight, shown(name), *_shown_values(name, pair), consequence, _remedy(pair, name)
+            )
+            yield found._replace(waived_by=PERSISTENCE) if name in SAVING else found
 
 
 def _unfenced(name: str, value: str) -> str:
@@ -103,7 +112,7 @@ def _has_no_effect(pair: Pair, name: str) -> bool:
 def _evidence(pair: Pair, name: str) -> str:
     """Say why this setting of the replica is certain to do harm, or return an empty string."""
     master, clients = pair.master, pair.of_master.clients
-    if name in ("appendonly", "save"):
+    if name in SAVING:
         saves_nothing = (pair.values("appendonly")[1], pair.values("save")[1]) == ("no", "")
         only_snapshots = "the replica has no append-only file" if name == "appendonly" else ""
         return "the replica saves nothing to disk" if saves_nothing else only_snapshots
@@ -112,6 +121,9 @@ def _evidence(pair: Pair, name: str) -> str:
         rows = (row for row in (clients.rows if clients else ()) if row.local_port == pair.values(name)[0])
         is_used = any(is_loopback(master.address.host) or not is_loopback(row.host) for row in rows)
         return "clients are connected to that port of the master now" if is_used else ""
+    if name == "notify-keyspace-events":
+        is_missed = any(misses_events(*pair.values(name), it) for it in pair.of_master.keyspace_channels)
+        return "a client has subscribed to such events on the master now" if is_missed else ""
     if name == "maxmemory-policy":
         limit = pair.replica.number("maxmemory")
         full = limit and counter(master, "used_memory") > NEARLY_FULL * limit
@@ -168,6 +180,8 @@ def _should_master_change(name: str, master: str, replica: str) -> bool:
     """Return whether the master has the worse value of a setting, and should adopt the replica's."""
     if name in NEEDED_TO_FOLLOW:
         return master in ("", "no")
+    if name in GUARD_THE_HOST and replica == "0":
+        return False
     setting = MATTERS.get(name)
     ours, theirs = _normalize(name, master), _normalize(name, replica)
     return setting is not None and setting.harms(theirs, ours) and not setting.harms(ours, theirs)

@@ -14,6 +14,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 
 from ..._model.profile import User
+from ..._model.snapshot import is_loopback
 from ..._state.saving import how_to_save
 from ..difference import Difference, Pair, Weight, shown
 
@@ -24,6 +25,12 @@ RULES_AS_GIVEN = (7, 2, 0)
 
 Older servers reconstruct the rules from their own command table, so the text differs between versions.
 """
+
+_PUBSUB_RULES = frozenset(
+    f"+{name}"
+    for name in ("@all", "@pubsub", "@fast", "@slow", "publish", "spublish", "subscribe", "psubscribe", "ssubscribe")
+)
+"""The rules that let a user publish or subscribe."""
 
 Finding = tuple[bool, str, str, str]
 """A tuple of: whether the replica permits less, the attribute that differs, the master's value, the replica's value."""
@@ -94,8 +101,27 @@ def _difference(pair: Pair, name: str, finding: Finding) -> Difference:
         if master != "missing"
         else f"Create the user on the master, too. Or on {pair.replica.address}: ACL DELUSER {user}"
     )
+    if less and _is_agent(pair, name):
+        # Such a user often has a password of its own on each host, and copying the master's would lock its agent out.
+        weight, consequence = Weight.SLIGHT, f"{consequence}, but it may touch no key"
+        remedy = (
+            f"If each host has its own login for {user}, as for monitoring, change nothing. Otherwise, o{remedy[1:]}"
+        )
     setting = f"{what} of user {user}" if what else f"user {user}"
     return Difference(USERS, weight, setting, master, replica, consequence, f"{remedy}. {_how_to_save_users(pair)}")
+
+
+def _is_agent(pair: Pair, name: str) -> bool:
+    """Return whether a user of the master can reach no data, and nobody who would follow the master logs in with it."""
+    user, clients = (pair.of_master.users or {}).get(name), pair.of_master.clients
+    if user is None or clients is None or user.keys or user.more:
+        return False
+    may_use_channels = user.channels != frozenset() and not _PUBSUB_RULES.isdisjoint(user.commands)
+    # A client on the master's own host, such as an exporter, stays with that node.
+    hosts = (row.host for row in clients.rows if row.user == name and "U" not in row.flags)
+    is_connected = any(is_loopback(pair.master.address.host) or not is_loopback(host) for host in hosts)
+    of_servers = {*clients.of_sentinels, *(it for it in pair.values("masteruser") if it)}
+    return not (may_use_channels or is_connected or name in of_servers)
 
 
 def _how_to_save_users(pair: Pair) -> str:

@@ -31,6 +31,7 @@ class Blocker:
     error: str
     detail: str
     remedy: str
+    waived_by: str = ""
 
 
 @dataclass(frozen=True)
@@ -49,7 +50,7 @@ class Repair:
 def read_blockers(health: Iterable[Health], waivers: Collection[str]) -> list[Blocker]:
     """Return the reasons why replicas cannot be promoted, from pre-check results. Waived ones are left out."""
     rows = (parse(Blocker, row) for result in health for row in result.raw.get("promotion_blockers") or ())
-    return [row for row in rows if row.error not in waivers]
+    return [row for row in rows if row.error not in waivers and row.waived_by not in waivers]
 
 
 def hidden_losses(

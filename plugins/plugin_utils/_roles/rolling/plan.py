@@ -17,7 +17,7 @@ from ....module_utils._input.times import time_s
 from ....module_utils._model.abridged import abridged
 from ....module_utils._model.wording import NODE, PLURALS, counted, without_servers
 from ..._common.host_match import LookUp, host_part, no_dns
-from ..._common.results import TAKEOVER, Result
+from ..._common.results import OF_A_SWITCHOVER, Result
 from ..._records.health import Health, MasterView, root_causes
 from ..._records.parser import Names, parse
 from ..checks import CURED_BY_A_MOVE
@@ -367,7 +367,7 @@ def _remaining_batches(
         group.name: ["fit_replicas"] for group in groups if _has_cordoned_replica_in_sync(group, cordoned)
     }
     excused |= {repair.group.name: repair.checks for repair in repairs}
-    excused |= {it.name: [*excused.get(it.name, ()), *TAKEOVER] for it in groups if not _moves(it, record)}
+    excused |= {it.name: [*excused.get(it.name, ()), *OF_A_SWITCHOVER] for it in groups if not _moves(it, record)}
     unhealthy = _unhealthy(health, [*inputs.waivers, *CURED_BY_A_MOVE], excused)
     restored = [
         group.restored(in_hand, moving.get(group.name, "")) for group in with_stopped_sentinels(groups, in_hand)

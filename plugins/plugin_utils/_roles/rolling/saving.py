@@ -56,7 +56,7 @@ def lost_saving(before: Mapping[str, Sequence[str]], now: Saving, waivers: Colle
         f"{name} was on before, and is now off on {them}. If it was set only with CONFIG SET, which a restart drops, put "
         f"it into the configuration file of every node. If you meant to turn it off, add {SETTINGS} to waivers."
         for name in ("appendonly", "save")
-        if SETTINGS not in waivers and (them := lacking(name))
+        if {SETTINGS, "persistence"}.isdisjoint(waivers) and (them := lacking(name))
     ]
     if DIR_WRITABLE not in waivers and (them := lacking("dir")):
         found.append(

@@ -15,11 +15,12 @@ from unit.situations import Case, before, unreachable, views
 NAMED = Address("db1", 6379)
 
 
-def announcing(host: str) -> CheckContext:
+def announcing(host: str, flags: tuple[str, ...] = ()) -> CheckContext:
     rows = tuple(replica_entry(it, master=NAMED) for it in (R, S))
     master = master_node(NAMED, profile=Profile(settings={"replica-announce-ip": host}))
     replicas = [replica_node(it, link={"master": NAMED}) for it in (R, S)]
-    return before(views(master=master_entry(address=NAMED), current=NAMED, replicas=rows), [master, *replicas])
+    entry = master_entry(address=NAMED, flags=frozenset({"master", *flags}))
+    return before(views(master=entry, current=NAMED, replicas=rows), [master, *replicas])
 
 
 def unresolved(*replicas: Address, flags: tuple[str, ...] = ()) -> CheckContext:
@@ -41,8 +42,9 @@ NOT_READ = ("not known: the master's settings could not be read",)
 CASES = [
     Case("monitored by address", CHECK, before(), "ok", ("Sentinel does not report the master by host name",)),
     Case("the same name", CHECK, announcing("db1"), "ok", ("the master announces itself as db1",)),
-    Case("no name", CHECK, announcing(""), "warning", warning("has no replica-announce-ip")),
-    Case("an address", CHECK, announcing("10.0.0.1"), "warning", warning("announces itself as 10.0.0.1")),
+    Case("no name", CHECK, announcing(""), "critical", warning("has no replica-announce-ip")),
+    Case("an address", CHECK, announcing("10.0.0.1"), "critical", warning("announces itself as 10.0.0.1")),
+    Case("seen down", CHECK, announcing("", ("s_down", "o_down")), "warning", warning("has no replica-announce-ip")),
     Case(
         "not resolved here, and the replicas announce no names",
         CHECK,
@@ -60,5 +62,5 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_check_warns_if_master_does_not_announce_its_monitored_hostname(case: Case) -> None:
+def test_check_fails_if_master_does_not_announce_its_monitored_hostname(case: Case) -> None:
     case.verify()

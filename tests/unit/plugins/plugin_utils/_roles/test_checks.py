@@ -47,4 +47,4 @@ def test_harm_of_a_switchover_is_left_to_the_module_if_the_master_may_stay(faile
 
 
 def test_only_checks_for_which_the_module_refuses_are_left_to_it():
-    assert set(REPEATED_BY_A_MOVE) == {*ASPECTS, *FAILING_STARTS}
+    assert set(REPEATED_BY_A_MOVE) == {*ASPECTS, *FAILING_STARTS, "announced_name"}

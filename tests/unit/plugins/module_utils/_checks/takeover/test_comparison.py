@@ -302,7 +302,7 @@ def test_unsafe_setting_value_is_sanitized_truncated_and_omitted_from_remedy() -
 def test_acl_difference_is_critical_if_a_user_would_lose_access(
     master: str | None, replica: str | None, weight: Weight | None
 ) -> None:
-    ours, theirs = ({"users": [f"user app {it}"] if it else []} for it in (master, replica))
+    ours, theirs = ({"users": [f"user app {it} ~k"] if it else []} for it in (master, replica))
     assert weights({**ours, "clients": APP}, theirs) == ([weight] if weight else [])
     assert weights(ours, theirs) == ([weight] if weight else [])
 
@@ -317,7 +317,7 @@ def test_acl_difference_is_critical_if_a_user_would_lose_access(
     ],
 )
 def test_own_replica_and_sentinel_connections_are_not_called_connections_of_a_user(client: str) -> None:
-    (difference,) = compared({"users": ["user app on #a"], "clients": client}, {}).differences
+    (difference,) = compared({"users": ["user app on #a ~*"], "clients": client}, {}).differences
     assert difference.consequence == "that user could not log in"
 
 
