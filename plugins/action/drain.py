@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from typing import Callable
+from typing import Any, Callable
 
 from ..plugin_utils._action.move import MoveAction
 from ..plugin_utils._action.progress import DrainFormatter
@@ -17,6 +17,12 @@ class ActionModule(MoveAction):
 
     module_name = "redis_ha.sentinel.drain"
     before_move_is_shown: Callable[[Result], None] | None = None
+
+    def masters_to_change(self, task_vars: dict[str, Any]) -> list[str] | None:
+        """Return the names of the masters whose nodes the role has planned to change."""
+        if task_vars["role_name"] == "move_back":
+            return list(self._task.args["master_names"])
+        return [row["name"] for row in task_vars["drain_plan"].get("masters", ()) if row["changed"]]
 
     def formatter(self) -> DrainFormatter:
         """Return the formatter that prints one progress line for each finished switchover."""

@@ -11,10 +11,12 @@ from typing import Any
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ..plugin_utils._action.move import MoveOnceAction
+from ..plugin_utils._action.own_files import is_down
 from ..plugin_utils._action.progress import MoveFormatter
 from ..plugin_utils._common.display import quiet
 from ..plugin_utils._common.results import NOT_KNOWN_WHY
 from ..plugin_utils._common.text import address
+from ..plugin_utils._records.health import Health
 from ..plugin_utils._records.parser import parse
 from ..plugin_utils._records.switchover import Switchover
 from ..plugin_utils._roles.failover.retry import finish
@@ -28,13 +30,11 @@ class ActionModule(MoveOnceAction):
 
     module_name = "redis_ha.sentinel.failover"
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Run the module. Within the role failover, run it once more if its outcome is unknown.
+    def completed(self, first: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        """Within the role failover, run the module once more if the outcome of its ``first`` run is unknown.
 
         A module that was killed halfway through a switchover may have left the deployment without a master.
         """
-        task_vars = task_vars or {}
-        first = super().run(tmp, task_vars)
         if BEFORE not in task_vars or self._task.check_mode or not parse(Switchover, first).has_unknown_outcome:
             return first
         self._terminal.show(
@@ -57,6 +57,13 @@ class ActionModule(MoveOnceAction):
 
         before = self._templar.template(task_vars[BEFORE])
         return quiet(finish(first, asked, before, look, move), self._display.verbosity)
+
+    def masters_to_change(self, task_vars: dict[str, Any]) -> list[str] | None:
+        """Return the master's name if a dry run would change its nodes; ``None`` if the role has seen the master down."""
+        if is_down(parse(Health, self._templar.template(task_vars.get(BEFORE, {}))).snapshot):
+            return None
+        plan = self._run_in_check_mode(self.module_name, task_vars)
+        return [self._task.args["master_name"]] if plan.get("changed") else []
 
     def formatter(self) -> MoveFormatter:
         """Return the formatter that turns the switchover's progress events into terminal lines."""

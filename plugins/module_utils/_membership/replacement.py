@@ -110,9 +110,7 @@ def require_a_node_that_saves(snapshot: Snapshot, pairs: Sequence[Pair]) -> None
     staying = [node for node in (*own_nodes(snapshot), *new) if node not in leaving and node.reachable]
     saving = [node for node in leaving if saves_data(node)]
     if saving and all(saves_data(node) is False for node in staying):
-        setting = (
-            "appendonly yes" if saving[0].info.get("aof_enabled") == "1" else f"save '{saving[0].setting('save')}'"
-        )
+        setting = "appendonly yes" if saving[0].info.get("aof_enabled") == "1" else f"save '{saving[0].config['save']}'"
         raise failure(
             PERSISTENCE,
             f"only {joined(it.address for it in saving)} saves the data of {snapshot.master_name}, and no node would"

@@ -64,7 +64,7 @@ def _hosts_of(nodes: set[str], limit: Collection[str], task_vars: Mapping[str, A
     for members in (limit, *around):
         if not (left := nodes - found.keys()):
             break
-        hosts = {host: _addresses(inventory, host, templar) for host in members if host not in seen}
+        hosts = {host: addresses_of(inventory, host, templar) for host in members if host not in seen}
         seen |= hosts
         unmatched = [node for node in left if not host_of(node, hosts)]
         # If DNS does not know the selected host, the inventory has aliases, and each further name may cost seconds.
@@ -73,7 +73,8 @@ def _hosts_of(nodes: set[str], limit: Collection[str], task_vars: Mapping[str, A
     return found
 
 
-def _addresses(inventory: Inventory, host: str, templar: Any) -> list[str]:
+def addresses_of(inventory: Inventory, host: str, templar: Any) -> list[str]:
+    """Return the addresses and the name of an inventory host; none if its variables cannot be read."""
     # Another environment may have a vault whose password this run lacks. The master has already moved by now.
     with contextlib.suppress(AnsibleError):
         return [*inventory.addresses(host, templar), host]

@@ -25,7 +25,8 @@ from ...module_utils._model.move_options import MOVE_OPTIONS
 from .._common.play import runs_freely
 from .._common.results import server_ids
 from .._common.text import address, listed
-from .live import LiveAction
+from .._roles.pending_edits import NodeFile
+from .own_files import OwnFilesAction
 from .terminal import runs_once
 
 MOVE_VARIABLE = "__redis_ha_move_options"
@@ -61,10 +62,11 @@ _TOPOLOGY_INFO_OPTION_NAMES = {
 }
 
 
-class MoveAction(LiveAction):
+class MoveAction(OwnFilesAction):
     """An action plugin that merges the calling role's switchover options into the task's arguments."""
 
     moves_masters = True
+    _has_run = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Merge the role's switchover options, if any, into the task's arguments, and run the module."""
@@ -88,7 +90,52 @@ class MoveAction(LiveAction):
             self._task.args = {**self._task.args, **of_role, **of_play}
             if carried := self._templar.template(task_vars.get(FAILBACK_VARIABLE)):
                 self._task.args["waivers"] = [*listed(self._task.args["waivers"]), *carried]
-        return super().run(tmp, task_vars)
+        with ExitStack() as self._afterwards:
+            return self.completed(super().run(tmp, task_vars), task_vars or {})
+
+    def completed(self, first: dict[str, Any], _task_vars: dict[str, Any]) -> dict[str, Any]:
+        """Return the task's result, given the module's. The nodes' files are put back only after this."""
+        return first
+
+    def _run_and_show(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        # A second run finishes an interrupted switchover, and must not wait for anything.
+        if not self._has_run:
+            self._has_run = True
+            self._afterwards.enter_context(self.keeping(self._files_to_keep(task_vars), task_vars))
+        return super()._run_and_show(task_vars)
+
+    def _files_to_keep(self, task_vars: dict[str, Any]) -> list[NodeFile]:
+        """Return the nodes' files on the hosts of a user's own play that this task will rewrite, or has to restore."""
+        if not self.is_in_own_play(task_vars):
+            return []
+        moving = self.masters_to_change(task_vars)
+        if moving is None or not (moving or self.has_left_copies(task_vars)):
+            return []
+        topology = self._run_with_options(self._deployment_options, "redis_ha.sentinel.topology_info", task_vars)
+        return self.files_of(topology.get("masters") or {}, moving, task_vars)
+
+    def masters_to_change(self, task_vars: dict[str, Any]) -> list[str] | None:
+        """Return the names of the masters whose nodes this task will change; ``None`` in an outage."""
+        raise NotImplementedError
+
+    @property
+    def _deployment_options(self) -> dict[str, Any]:
+        """The task's ``master_name`` and connection options."""
+        return {key: value for key, value in self._task.args.items() if key in _TOPOLOGY_INFO_OPTION_NAMES}
+
+    def _run_in_check_mode(self, name: str, task_vars: dict[str, Any]) -> dict[str, Any]:
+        before, self._task.check_mode = self._task.check_mode, True
+        try:
+            return super().run_module(name, task_vars)
+        finally:
+            self._task.check_mode = before
+
+    def _run_with_options(self, options: dict[str, Any], name: str, task_vars: dict[str, Any]) -> dict[str, Any]:
+        before, self._task.args = self._task.args, options
+        try:
+            return super().run_module(name, task_vars)
+        finally:
+            self._task.args = before
 
 
 class MoveOnceAction(MoveAction):
@@ -134,11 +181,6 @@ class MoveOnceAction(MoveAction):
                     claim.write_text(json.dumps({"host": host, "others": others, "result": public}, default=str))
             return result
 
-    @property
-    def _deployment_options(self) -> dict[str, Any]:
-        """The task's ``master_name`` and connection options."""
-        return {key: value for key, value in self._task.args.items() if key in _TOPOLOGY_INFO_OPTION_NAMES}
-
     def _could_move_twice(self, task_vars: Mapping[str, Any]) -> bool:
         is_guarded = any(_names_a_server(self._task.args.get(option)) for option in _OPTIONS_MAKING_MOVE_IDEMPOTENT)
         return not (is_guarded or self._task.check_mode or runs_once(self._task, self._templar, task_vars))
@@ -176,20 +218,6 @@ class MoveOnceAction(MoveAction):
             {**self._task.args, "target": master, "expected_master": master}, name, task_vars
         )
         return {**result, "msg": f"{first_host} ran this switchover. {result.get('msg', '')}"}
-
-    def _run_in_check_mode(self, name: str, task_vars: dict[str, Any]) -> dict[str, Any]:
-        before, self._task.check_mode = self._task.check_mode, True
-        try:
-            return super().run_module(name, task_vars)
-        finally:
-            self._task.check_mode = before
-
-    def _run_with_options(self, options: dict[str, Any], name: str, task_vars: dict[str, Any]) -> dict[str, Any]:
-        before, self._task.args = self._task.args, options
-        try:
-            return super().run_module(name, task_vars)
-        finally:
-            self._task.args = before
 
 
 def _names_a_server(value: Any) -> bool:

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Opens a connection to a fallback delegate. Ansible gives a task one connection, and has no public API for a second.
+"""Opens a connection to a further host. Ansible gives a task one connection, and has no public API for a second.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -24,7 +24,7 @@ from .._guard.variables import evaluate
 KEEPALIVE = "-o ServerAliveInterval=5 -o ServerAliveCountMax=3"
 
 
-def connect(task: Any, templar: Any, task_vars: dict[str, Any], previous: Any) -> Any:
+def connect(task: Any, templar: Any, task_vars: dict[str, Any], previous: Any, becomes: bool = False) -> Any:
     """Return a connection to the delegate of a task, set up as Ansible's task executor does. It opens at its first use.
 
     Args:
@@ -32,6 +32,7 @@ def connect(task: Any, templar: Any, task_vars: dict[str, Any], previous: Any) -
         templar: The templar of the action.
         task_vars: The variables of the task.
         previous: The play context of the task, which has the passwords that were typed.
+        becomes: Whether to use ``become`` if the delegate does not set ``ansible_become``.
     """
     host_vars = task_vars["ansible_delegated_vars"][task.delegate_to]
     templar = templar.copy_with_new_env(available_variables=host_vars)
@@ -53,7 +54,8 @@ def connect(task: Any, templar: Any, task_vars: dict[str, Any], previous: Any) -
     }
     del keywords["retries"]
     plugins = {"connection": connection, "shell": connection._shell}
-    if boolean(evaluate(templar, host_vars.get("ansible_become")) or False):
+    own_choice = evaluate(templar, host_vars.get("ansible_become"))
+    if becomes if own_choice in (None, "") else boolean(own_choice):
         method = evaluate(templar, host_vars.get("ansible_become_method")) or task.become_method
         plugins["become"] = loader.become_loader.get(method)
         connection.set_become_plugin(plugins["become"])

@@ -53,6 +53,7 @@ class Files:
     """The paths that the script has printed. In ``kept`` each follows its checksum, and in ``overridden`` a setting.
 
     ``can_save`` and ``cannot_save`` have the files of the nodes that may, or may not, write to their ``dir``.
+    ``unedited`` has those that have not changed since their nodes started.
     """
 
     kept: tuple[str, ...]
@@ -65,6 +66,7 @@ class Files:
     unreachable: tuple[str, ...]
     can_save: tuple[str, ...]
     cannot_save: tuple[str, ...]
+    unedited: tuple[str, ...]
 
 
 @dataclass(frozen=True)
@@ -109,7 +111,8 @@ def script_calls(action: str, files: Iterable[NodeFile]) -> list[dict[str, str]]
     """Build one call of the script for each host that has some of the ``files``.
 
     ``action`` is ``look`` (inspect the files), ``copy`` (back them up), ``put_back`` (restore them), or ``set_role``
-    (both, if nothing happens between).
+    (both, if nothing happens between). In a user's own play it is ``keep``, and afterwards ``put_back_mode`` for the
+    unedited files and ``put_back_edits`` for the others. These leave the rewritten content if it has erased no edit.
     """
     words: dict[str, list[str]] = {}
     for file in files:

@@ -90,7 +90,7 @@ def _plan_and_check_lines(details: Mapping[str, Any], is_verbose: bool) -> list[
     found = [check for check in checks if check["status"] != "ok"]
     lines = check_lines(checks, is_brief=not is_verbose)
     has_failed = any(check["status"] == "critical" for check in found)
-    if has_failed and details["refusal"]:
+    if details["refusal"] and (has_failed or any(it["detail"] in details["refusal"] for it in found)):
         # The failed checks have the cause and the remedy, which must fit on one screen with the master's row.
         return lines
     # The plan repeats the warnings of some checks, and so do the objections to a replica.

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 # Preserves pending edits in the nodes' redis.conf across a CONFIG REWRITE, which would restore the running values.
-#     redis_ha_pending_edits.sh look|copy|put_back|set_role [FILE PID MASTER]...
+#     redis_ha_pending_edits.sh look|copy|put_back|set_role|keep|put_back_edits|put_back_mode [FILE PID MASTER]...
 # FILE and PID are as the node reports them. For a node in a container, FILE is the mount's source on the host, and PID is
 # "ENGINE/NAME PATH", with the path that the node reports. MASTER is "HOST PORT",
 # or empty for the role that the node has saved.
@@ -14,6 +14,7 @@ export LC_ALL=C
 
 ROLE='replicaof|slaveof' PRIORITY='(replica|slave)-priority' FENCE='min-(replicas|slaves)-(to-write|max-lag)'
 CORDON=2000000000 MARKER=1000000000 # See module_utils/_state/markers.py.
+REPEATABLE='save|user|include|loadmodule|rename-command|client-output-buffer-limit'
 MOVE_S=30
 LENT='# redis_ha: the role for one restart.'
 
@@ -115,14 +116,45 @@ look() {
     for name in $(overridden "$kept"); do echo "overridden $name $file"; done
 }
 
+# Whether the file lacks a setting of the copy. Of several lines for most settings, only the last one counts.
+lacks_a_setting() {
+    settings <"$file" >"$new"
+    settings <"$copy" | awk -v many="^($REPEATABLE)$" '{ last[$1 ~ many ? $0 : $1] = $0 } END { for (it in last) print last[it] }' |
+        grep -qavxFf "$new" || [ "$(overridden "$file")" != "$(overridden "$copy")" ]
+}
+
 # The copy of a killed run is set aside if the file was changed later, and lacks one of its settings.
 copy() {
     if ! is_reachable || is_copy_current; then return; fi
-    if is_rewritten && settings <"$file" >"$new"; then
-        if settings <"$copy" | grep -qavxFf "$new" || [ "$(overridden "$file")" != "$(overridden "$copy")" ]; then mv -f "$copy" "$earlier"; fi
-    fi
+    if is_rewritten && lacks_a_setting; then mv -f "$copy" "$earlier"; fi
     rm -f "$new" && cp -aL "$file" "$new"
     mv -f "$new" "$copy"
+}
+
+# Whether a file's time, m or c, is before the start of the node. The boot time has only whole seconds, and the uptime
+# may be a container's, so each limits the other.
+is_older_than_node() {
+    started=$(awk -v now="$(date +%s.%N)" -v hz="$(getconf CLK_TCK)" '
+        FILENAME == "/proc/uptime" { boot = now - $1; next }
+        FILENAME == "/proc/stat" { if ($1 == "btime" && $2 + 1 < boot) boot = $2 + 1; next }
+        { sub(/.*\) /, ""); printf "%.2f", boot + $20 / hz }' /proc/uptime /proc/stat "/proc/$pid/stat" 2>/dev/null) &&
+        [ -n "$(find -H "$2" ! "-newer$1t" "@$started")" ]
+}
+
+# The copy for a switchover that no restart need follow. A file that the node cannot replace needs none.
+keep() {
+    if is_here && is_read_only; then return; fi
+    is_reachable || { echo "unreachable $file" && return; }
+    copy
+    echo "copied $file"
+    if is_older_than_node c "$file"; then echo "unedited $file"; fi
+}
+
+# Whether the rewrite has erased no edit, and has written nothing that keeps the node from starting. If only the copy's
+# mtime is old, chmod or cp -p has touched the file, and its content tells which.
+is_rewrite_harmless() {
+    [ -z "$(lines include "$copy")" ] && [ "$(lines loadmodule "$file" | wc -l)" = "$(lines loadmodule "$copy" | wc -l)" ] &&
+        case $action in put_back_mode) ;; put_back_edits) is_older_than_node m "$copy" && ! lacks_a_setting ;; *) false ;; esac
 }
 
 # Replaces a setting's lines in the new file. They are appended, so that they also override included files.
@@ -135,6 +167,7 @@ set_lines() {
 # The copy, with the role, the cordon and the fence that the node has saved.
 # The copy's own priority counts below the cordon.
 restore() {
+    if is_rewrite_harmless; then cp -aL "$copy" "$new" && cat "$file" >"$new" && return; fi
     cp -aL "$copy" "$new"
     set_lines "$ROLE" "$(lines "$ROLE" "$file")"
     own=$(value "$PRIORITY" "$new") saved=$(value "$PRIORITY" "$file")
@@ -163,7 +196,7 @@ put_back() {
         if is_rewritten; then restore; else cp -aL "$file" "$new"; fi
         if grep -aq "^$LENT" "$new"; then sed -i "/^$LENT/{N;/\\nREPLICAOF /d;}" "$new"; fi
         if [ -n "$master" ]; then write_role; fi
-        if ! cmp -s "$new" "$file"; then
+        if ! cmp -s "$new" "$file" || [ "$(stat -c %u:%g:%a "$new")" != "$(stat -Lc %u:%g:%a "$file")" ]; then
             # A container that mounts only this file would keep the old one if it were replaced.
             if [ -n "$container" ] && is_single_mount; then cat "$new" >"$file" && sync "$file"; else sync "$new" && mv -f "$new" "$file"; fi
             echo "written $file"
@@ -182,6 +215,6 @@ while [ $# -ge 3 ]; do
     file=$1 pid=$2 master=$3 copy=$1.redis_ha_copy earlier=$1.redis_ha_earlier new=$1.redis_ha_new
     shift 3
     case $pid in */*) container=${pid%% *} inner=${pid#* } && find_node ;; *) container='' inner=$file ;; esac
-    case $action in look) look ;; copy) copy ;; put_back) put_back ;; set_role) copy; put_back ;; esac
+    case $action in look) look ;; copy) copy ;; keep) keep ;; put_back*) put_back ;; set_role) copy; put_back ;; esac
 done
 exit $status

@@ -87,7 +87,10 @@ def test_replica_whose_own_copy_exceeds_its_limit_is_refused_and_keeps_every_key
 @pytest.mark.parametrize("server", specs_to_test(*known_specs()))
 def test_full_cache_with_subscribers_and_commands_renamed_everywhere_moves(server):
     lines = ["maxmemory 16mb", "maxmemory-policy allkeys-lru", "notify-keyspace-events Ex", "rename-command KEYS LIST"]
-    with pair(server, both=lines) as deployment, closing(deployment.master().client().pubsub()) as subscriber:
+    with (
+        pair(server, both=[*lines, "repl-backlog-size 1mb"]) as deployment,
+        closing(deployment.master().client().pubsub()) as subscriber,
+    ):
         master = deployment.master()
         subscriber.subscribe("__keyevent@0__:expired")
         master.command("LIST", "*")
@@ -146,7 +149,7 @@ def test_monitoring_user_with_its_own_password_and_a_cache_that_waives_persisten
 def test_replacement_of_the_only_node_that_saves_needs_the_waiver_or_a_new_node_that_saves():
     hosts = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
     with Deployment("redis-7.0", host=hosts) as deployment, SpareServers(deployment) as spares:
-        old, new = deployment.nodes()[2], spares.node("127.0.0.5")
+        old, new = deployment.nodes()[2], spares.node("127.0.0.5", lines=['save ""'])
         given = {"sentinels": deployment.sentinel_addresses, "old_host": old.host, "new_host": new.host}
 
         def plan(**more):

@@ -122,7 +122,10 @@ def test_other_password_only_warns_for_a_user_who_reaches_no_data_and_would_not_
 
 @pytest.mark.parametrize(("maxclients", "passes"), [("10000", True), ("1", False)])
 def test_waiver_persistence_covers_the_masters_saving_and_nothing_else(maxclients, passes):
-    master = {"settings": {"save": "60 1", "appendonly": "no", "hz": "10", "maxclients": "10000"}, "info": {"connected_clients": 5}}
+    master = {
+        "settings": {"save": "60 1", "appendonly": "no", "hz": "10", "maxclients": "10000"},
+        "info": {"connected_clients": 5},
+    }
     seen = context(master, {"settings": {"save": "", "appendonly": "no", "hz": "20", "maxclients": maxclients}})
     result = {
         "checks": [it.as_row() for it in examine(seen, "before")],

@@ -1,0 +1,97 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""In a play on the nodes' hosts, the roles keep the edits, owner and mode of each redis.conf, and never a stale role."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from lab.hosts.commands import wait_until
+from lab.hosts.site import GROUP, Site
+
+pytestmark = pytest.mark.timeout(900)
+FILE = "/etc/redis/redis.conf"
+
+
+def role(name, **variables):
+    return {"ansible.builtin.import_role": {"name": f"redis_ha.sentinel.{name}"}, "vars": variables}
+
+
+def run(site, *tasks, environment=None, **keywords):
+    variables = {"redis_ha_master_name": "mymaster", "failover_report": False}
+    play = {"hosts": GROUP, "gather_facts": False, "serial": 1, "vars": variables, "tasks": tasks, **keywords}
+    (site.project / "site.yml").write_text(json.dumps([play]))
+    ended = site.run("site.yml", environment=environment)
+    assert ended.succeeded, ended.stdout
+    return " ".join(ended.stdout.split())
+
+
+def only_on(host, task):
+    return {**task, "when": f"inventory_hostname == '{host.name}'"}
+
+
+def setting(site, host, name):
+    return site.command(host, 6379, "CONFIG", "GET", name)[1]
+
+
+def saved_master(host):
+    lines = [it.split() for it in host.read(FILE).splitlines() if it.lower().startswith("replicaof ")]
+    return lines[-1][1] if lines else host.address
+
+
+def test_play_that_restarts_each_host_ends_with_the_new_values_and_the_right_roles(workspace):
+    with Site(workspace) as site:
+        for host in site.hosts:
+            host.run(f"echo 'maxclients 777' >>{FILE}; chown root:redis {FILE}; chmod 660 {FILE}")
+        # A rewrite would repeat this user in the main file, and the node would not start.
+        site.c.write("/etc/redis/users.conf", "user app on >secret ~* +@all\n", owner="redis")
+        site.c.run(f"echo 'include /etc/redis/users.conf' >>{FILE}; systemctl restart redis-server")
+        site.c.run(f"echo 'timeout 555' >>{FILE}")
+        site.wait_until_healthy()
+        restart = {"ansible.builtin.raw": "systemctl restart redis-server", "become": True}
+
+        with site.write_load() as load:
+            said = run(site, role("failover", failover_avoid=["{{ inventory_hostname }}"]), restart, role("postcheck"))
+
+        assert (load.lost, "pending edits" in said, setting(site, site.c, "timeout")) == (0, False, "555")
+        master = site.master()
+        for host in site.hosts:
+            assert (setting(site, host, "maxclients"), saved_master(host)) == ("777", master.address), host
+            assert host.run(f"stat -c %U:%G:%a {FILE}").strip() == "root:redis:660"
+            assert "redis_ha" not in host.run("ls /etc/redis")
+        master.run("systemctl kill -s STOP redis-server")
+        wait_until(lambda: site.master() is not master, "Sentinel's failover")
+
+
+def test_drain_and_move_back_keep_edits_and_still_save_run_time_values_of_unedited_files(workspace):
+    with Site(workspace) as site:
+        for host in site.hosts:
+            site.command(host, 6379, "CONFIG", "SET", "maxclients", "888")
+        site.b.run(f"chmod 600 {FILE}")
+        site.c.run(f"echo 'timeout 555' >>{FILE}")
+
+        run(
+            site,
+            only_on(site.a, role("drain", drain_hosts=[site.a.name])),
+            only_on(site.a, role("move_back", move_back_targets={"mymaster": f"{site.a.address}:6379"})),
+        )
+
+        assert [saved_master(host) for host in site.hosts] == [site.master().address] * 3 == [site.a.address] * 3
+        assert ["\nmaxclients 888" in host.read(FILE) for host in site.hosts] == [True, True, False]
+        assert ("\ntimeout 555" in site.c.read(FILE), site.b.run(f"stat -c %a {FILE}").strip()) == (True, "600")
+
+
+def test_hosts_that_do_not_answer_or_refuse_become_are_named_once_and_stop_no_switchover(workspace):
+    with Site(workspace) as site:
+        site.a.run(f"echo 'timeout 555' >>{FILE}")
+        site.b.run("systemctl kill -s STOP ssh")
+        site.c.run("rm /etc/sudoers.d/*")
+
+        said = run(site, only_on(site.a, role("failover", failover_avoid=[site.a.name])))
+
+        assert (site.master() is site.a, "\ntimeout 555" in site.a.read(FILE)) == (False, True)
+        assert [said.count(f"On {host.name}, ") for host in site.hosts] == [0, 1, 1], said
+        assert said.count(FILE) == 2, said

@@ -1,0 +1,114 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""After a play on the nodes' hosts is killed, its rerun restores each redis.conf, and no file has a stale role."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import signal
+import subprocess
+import time
+from contextlib import suppress
+from pathlib import Path
+
+import pytest
+
+from lab import Deployment
+
+HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
+ROLE = {"ansible.builtin.import_role": {"name": "redis_ha.sentinel.failover"}}
+KILLS = 10
+
+
+def family(pid):
+    """A process and its descendants, each stopped before its children are listed."""
+    with suppress(ProcessLookupError, FileNotFoundError):
+        os.kill(pid, signal.SIGSTOP)
+        yield pid
+        for file in list(Path(f"/proc/{pid}/task").glob("*/children")):
+            for child in file.read_text().split():
+                yield from family(int(child))
+
+
+def kill(process):
+    for pid in list(family(process.pid)):
+        with suppress(ProcessLookupError):
+            os.kill(pid, signal.SIGKILL)
+
+
+def saved_master(node):
+    found = re.findall(r"(?m)^replicaof (\S+) (\d+)", node.config_path.read_text())
+    return ":".join(found[-1]) if found else node.address
+
+
+def wait_while(condition, process):
+    while condition() and process.poll() is None:
+        time.sleep(0.002)
+
+
+@pytest.mark.timeout(1200)
+def test_rerun_after_a_kill_at_any_moment_leaves_the_edits_and_the_true_roles(workspace):
+    with Deployment("redis-7.0", host=HOSTS, down_after_ms=10_000) as deployment:
+        deployment.ask_every_second()
+        nodes = deployment.nodes()
+        (workspace.folder / "hosts").write_text("".join(f"{it} ansible_connection=local\n" for it in HOSTS))
+        variables = {
+            "ansible_become": False,
+            "redis_ha_sentinels": deployment.sentinel_addresses,
+            "redis_ha_master_name": "mymaster",
+            **{f"failover_{it}": False for it in ("precheck", "postcheck", "report")},
+        }
+        task = {**ROLE, "vars": {"failover_avoid": ["{{ old }}"]}, "when": "inventory_hostname == old"}
+        play = {"hosts": "all", "gather_facts": False, "serial": 1, "vars": variables, "tasks": [task]}
+        (workspace.folder / "site.yml").write_text(json.dumps([play]))
+
+        def start(old):
+            command = ["ansible-playbook", "-i", "hosts", "site.yml", "-e", f"old={old.host}"]
+            return subprocess.Popen(
+                command, env=workspace.environment(), cwd=workspace.folder, stdin=subprocess.DEVNULL
+            )
+
+        def copies():
+            return list(nodes[0].config_path.parent.glob("*.redis_ha_copy"))
+
+        def edit(value):
+            for node in nodes:
+                node.config_path.write_text(f"{node.config_path.read_text()}\ntimeout {value}\n")
+
+        def is_unmoved(old):
+            return old.command("ROLE")[0] == "master"
+
+        # Each kill waits for the copies or for the demotion, and then for a time that grows from round to round.
+        moments = [
+            (False, 0),
+            (False, 0.02),
+            (False, 0.3),
+            *((True, 0.003 * 3**it) for it in range(KILLS - 4)),
+            (True, 0),
+        ]
+        for number, (awaits_demotion, delay_s) in enumerate(moments):
+            old = deployment.master()
+            edit(1000 + number)
+            with start(old) as process:
+                wait_while(lambda: not copies(), process)
+                wait_while(lambda old=old, awaits=awaits_demotion: awaits and is_unmoved(old), process)
+                time.sleep(delay_s)
+                kill(process)
+            print(
+                f"KILLED {number}: copies {len(copies())}, roles {[it.command('ROLE')[0] for it in nodes]}", flush=True
+            )
+            with start(old) as rerun:
+                assert rerun.wait() == 0
+            deployment.wait_ready()
+            assert [saved_master(it) for it in nodes] == [deployment.master().address] * 3, number
+            assert [f"\ntimeout {1000 + number}\n" in it.config_path.read_text() for it in nodes] == [True] * 3, number
+            assert not list(nodes[0].config_path.parent.glob("*.redis_ha_*")), number
+
+        master = deployment.master()
+        for replica in deployment.replicas():
+            replica.restart()
+        deployment.wait_ready()
+        assert deployment.master() is master
