@@ -117,9 +117,11 @@ look() {
 }
 
 # Whether the file lacks a setting of the copy. Of several lines for most settings, only the last one counts.
+# A unit's command line overrides daemonize and supervised, so a rewrite changes these although nobody has edited them.
 lacks_a_setting() {
     settings <"$file" >"$new"
-    settings <"$copy" | awk -v many="^($REPEATABLE)$" '{ last[$1 ~ many ? $0 : $1] = $0 } END { for (it in last) print last[it] }' |
+    settings <"$copy" | grep -avE '^(daemonize|supervised) ' |
+        awk -v many="^($REPEATABLE)$" '{ last[$1 ~ many ? $0 : $1] = $0 } END { for (it in last) print last[it] }' |
         grep -qavxFf "$new" || [ "$(overridden "$file")" != "$(overridden "$copy")" ]
 }
 
@@ -194,6 +196,8 @@ put_back() {
     rm -f "$new"
     if [ -e "$copy" ]; then
         if is_rewritten; then restore; else cp -aL "$file" "$new"; fi
+        # A rewrite that changes no line still resets the owner and the mode.
+        case $action in put_back_*) if cmp -s "$file" "$copy"; then cp -aL "$copy" "$new"; fi ;; esac
         if grep -aq "^$LENT" "$new"; then sed -i "/^$LENT/{N;/\\nREPLICAOF /d;}" "$new"; fi
         if [ -n "$master" ]; then write_role; fi
         if ! cmp -s "$new" "$file" || [ "$(stat -c %u:%g:%a "$new")" != "$(stat -Lc %u:%g:%a "$file")" ]; then

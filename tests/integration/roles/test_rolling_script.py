@@ -264,3 +264,33 @@ def test_conflicting_config_edit_and_backup_of_killed_run_are_both_kept(pair: tu
     assert (words(master), earlier.read_text().endswith("maxmemory 200mb")) == (["copied", "kept"], True)
     earlier.unlink()
     assert (call("put_back", master), restarted(master)) == ("", (300, replica.port))
+
+
+@pytest.mark.parametrize(
+    ("change", "is_unedited", "is_saved"),
+    [("none", True, True), ("mode", False, True), ("edit", False, False), ("edit with an old time", False, False)],
+)
+def test_switchover_in_own_play_saves_run_time_values_only_if_that_erases_no_edit(
+    pair: tuple[Process, Process], change: str, is_unedited: bool, is_saved: bool
+) -> None:
+    master, replica = pair
+    path = master.config_path
+    # The start of a process is known only to a hundredth of a second.
+    path.chmod(0o600)
+    time.sleep(0.05)
+    master.restart()
+    master.command("CONFIG", "SET", "timeout", "555")
+    if change == "mode":
+        path.chmod(0o640)
+    elif change != "none":
+        edit(master)
+    if change.endswith("old time"):
+        os.utime(path, (0, 0))
+    mode = path.stat().st_mode
+
+    assert ("unedited FILE" in call("keep", master)) == is_unedited
+    swap(master, replica)
+    call("put_back_mode" if is_unedited else "put_back_edits", master)
+
+    assert ("timeout 555" in path.read_text(), path.stat().st_mode) == (is_saved, mode)
+    assert restarted(master) == (100 if is_saved else 200, replica.port)
