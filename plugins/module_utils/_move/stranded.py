@@ -119,7 +119,7 @@ class Stranded:
         self._poll_at_s = self._began_s + POLL_S
         self._quiet_at_s = self._began_s + wait_s
         self._latest_s = self._began_s + min(longest_s, LONGEST_S)
-        self.closed = self._unexplained = 0
+        self.closed = self._unexplained = self._polls_with_refusals = 0
         self._last: Sequence[ClientRow] = ()
         self._last_of_group: dict[tuple[str, str, str], tuple[float, ClientRow]] = {}
         self._accepted, self._publishers, self._arrivals = accepted, publishers, arrivals
@@ -136,6 +136,11 @@ class Stranded:
         """Return whether polling should continue, because a client may still reconnect to the demoted master."""
         is_early = not self._is_over and self._polled_at_s < self._began_s + COMES_BACK_S
         return self.expects_return or (is_early and self._arrivals is not None and self._arrivals.are_awaited)
+
+    @property
+    def _has_seen_clients(self) -> bool:
+        """Return whether clients have come back. A single refused write may be that of a client on its way out."""
+        return bool(self.closed) or self._polls_with_refusals > 1
 
     @property
     def still_refused(self) -> tuple[ClientRow, ...]:
@@ -210,10 +215,12 @@ class Stranded:
             self.closed += len(rows)
             self._last = rows
             self._last_of_group.update({group_key(row): (self._polled_at_s, row) for row in rows})
-        if rows or self._unexplained:
+        self._polls_with_refusals += bool(new.writes)
+        # A client that connects for each write is seldom listed, so only the counter shows that it has not left.
+        if rows or self._unexplained or (new.writes and self._has_seen_clients):
             self._refused_at_s = self._clock.now_s()
             self._quiet_at_s = self._refused_at_s + QUIET_S
-        self._is_refusing = bool(self.closed) and self._polled_at_s < self._quiet_at_s
+        self._is_refusing = self._has_seen_clients and self._polled_at_s < self._quiet_at_s
 
     def _hidden_publishers(self, node: Connect, listed: list[ClientRow]) -> list[ClientRow]:
         """Return all active connections if somebody publishes whom the last commands do not show."""
@@ -242,7 +249,7 @@ class Stranded:
         if self._is_master:
             return f"{self.address} was a master again while its clients were being disconnected"
         advice = self._arrivals.advice(node(self.address)) if self._arrivals is not None else ""
-        if not self.closed:
+        if not self._has_seen_clients:
             return advice
         took_s = self._refused_at_s - self._began_s
         if self._is_refusing:
@@ -260,9 +267,9 @@ class Stranded:
             missed = (
                 f" What they sent with {joined(sorted(self._accepted_at_s))} meanwhile did not reach the new master."
             )
+        closed = f" ({clients_in_words(self._last)}); their connections were closed again" * bool(self.closed)
         return (
-            f"clients came back to {self.address} and {effect} for {took_s:.1f} s ({clients_in_words(self._last)});"
-            f" their connections were closed again.{missed} Possible causes: a proxy or virtual address that had not"
+            f"clients came back to {self.address} and {effect} for {took_s:.1f} s{closed}.{missed} Possible causes: a proxy or virtual address that had not"
             " switched yet, or a library that reconnects without asking Sentinel (docs/reference/clients.md)"
         ) + (advice and f". {advice}")
 
@@ -271,7 +278,11 @@ class Stranded:
         commands = sorted(name for name, at_s in self._accepted_at_s.items() if self._polled_at_s < at_s + QUIET_S)
         who = clients_in_words(self._last)
         if not commands:
-            return f"{self.address} still refused writes after {took_s:.1f} s (last closed: {who}): {advice}"
+            seen = f" (last closed: {who}): closing their connections did not help" * bool(self.closed)
+            return warning(
+                f"{self.address} still refused writes after {took_s:.1f} s{seen}.",
+                "Point these clients, or their proxy or virtual address, to the new master. Or run the failback.",
+            )
         # These clients get no error, so nobody else will tell the operator.
         return warning(
             f"clients still sent {joined(commands)} to {self.address} after {took_s:.1f} s (last closed: {who}). A"

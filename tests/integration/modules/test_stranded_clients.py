@@ -7,11 +7,13 @@ from __future__ import annotations
 
 import contextlib
 import socket
+import threading
 import time
 from collections.abc import Iterator
 from typing import Any
 
 import pytest
+import redis
 from ansible_collections.redis_ha.sentinel.plugins.filter.main import result_lines
 
 from lab import Deployment
@@ -130,6 +132,31 @@ def test_client_hardcoded_to_old_master_is_reported_without_failing_switchover(d
         assert "1 connection from 127.0.0.1 (shop)" in text
     checks = ask(deployment, "health_check", phase="after", baseline=baseline)["checks"]
     assert [check["status"] for check in checks if check["name"] == "refused_clients"] == ["ok"]
+
+
+def test_client_that_connects_for_each_write_to_an_address_that_never_moves_draws_a_warning() -> None:
+    over = threading.Event()
+    with Deployment(
+        "redis-7.0", sentinel_master_config=["sentinel client-reconfig-script {name} /bin/false"]
+    ) as deployment:
+        old = deployment.master()
+
+        def write() -> None:
+            while not over.wait(0.02):
+                with contextlib.suppress(redis.RedisError):
+                    old.command("INCR", "visits")
+
+        writer = threading.Thread(target=write)
+        writer.start()
+        try:
+            result = ask(deployment, timeout=5)
+        finally:
+            over.set()
+            writer.join()
+    assert result["outcome"] == "switched", result
+    (note,) = (note for note in result["notes"] if old.address in note and " after " in note)
+    assert (note.startswith(f"warning: {old.address} still refused writes"), "failback" in note) == (True, True)
+    assert "could not write for" not in str(result["notes"])
 
 
 def test_drain_disconnects_clients_of_all_old_masters_concurrently() -> None:

@@ -163,7 +163,9 @@ def _watch_for_reconnects(run: Run, client: Client, rows: Sequence[ClientRow], w
     wait_s = time_to_wait_s(rows, refusals, parse_refusals(known.info if known else {}))
     # Those that the demotion has closed may be on their way back, and not in ``rows``.
     before = with_libraries(run.clients, run.request.client_libraries)
-    if any(library_of(row).stays_if for row in active_clients(before)):
+    # A client-reconfig-script moves an address, and a client that connects to it for each write is in no list.
+    has_script = any(view.master and view.master.client_reconfig_script for view in run.snapshot.sentinels)
+    if has_script or any(library_of(row).stays_if for row in active_clients(before)):
         wait_s = max(wait_s, COMES_BACK_S)
     accepted = {*(PUBLISHING if with_publishers else ()), *(known.unflagged_writes if known else ())}
     sending = [*senders(rows, accepted), *senders(run.clients, accepted)]

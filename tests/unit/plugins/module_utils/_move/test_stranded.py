@@ -111,7 +111,15 @@ def test_readers_are_also_disconnected_if_writer_cannot_be_identified() -> None:
     assert set(node.closed) == {READER, WRITER}
 
 
-@pytest.mark.parametrize("node", [OldMaster(0), OldMaster(9, last_command=None)], ids=["nobody", "for each write"])
+def test_client_that_connects_for_each_write_is_watched_until_its_refusals_end() -> None:
+    node = OldMaster(2, last_command=None)
+    assert node.send_away().startswith(f"clients came back to {OM} and could not write for 2.0 s. Possible causes")
+    assert node.closed == []
+    note = OldMaster(999, last_command=None).send_away()
+    assert (note.startswith(f"warning: {OM} still refused writes after 15."), "failback" in note) == (True, True)
+
+
+@pytest.mark.parametrize("node", [OldMaster(0), OldMaster(0.05, last_command=None)], ids=["nobody", "on its way out"])
 def test_no_client_is_disconnected_without_persistent_writer_connection(node: OldMaster) -> None:
     assert (node.send_away(), node.closed) == ("", [])
     assert node.at_s == pytest.approx(COMES_BACK_S, abs=0.11)
