@@ -36,6 +36,11 @@ options:
     description:
       - Internal to the role rolling, and may change in any release. Also takes the lock of a rolling maintenance.
     type: dict
+  _abilities:
+    description:
+      - Internal to the role rolling, and may change in any release. Also reads what the servers at these addresses can do.
+    type: list
+    elements: str
 seealso:
   - module: redis_ha.sentinel.health_check
   - module: redis_ha.sentinel.failover
@@ -463,6 +468,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._ansible.answers import OF_TOPOLOGY
 from ..module_utils._ansible.argspec import TOPOLOGY
 from ..module_utils._ansible.module import run_module, stop_on_signals
+from ..module_utils._client.abilities import read_abilities
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.rolling_lock import Claim, hold, renew
 from ..module_utils._client.snapshots import take_snapshot, take_snapshots, watched_masters
@@ -483,6 +489,8 @@ def show(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
         return {"changed": False, "masters": {}}
     snapshots = take_snapshots(pool, watched_masters(pool))
     result = {"changed": False, "masters": {name: deployment_view(snapshot) for name, snapshot in snapshots.items()}}
+    if servers := module.params["_abilities"]:
+        result["_stock"] = read_abilities(pool, snapshots, servers)
     # If no node answers, the plan says why.
     if claim and any(node.role for snapshot in snapshots.values() for node in snapshot.nodes):
         groups = [[str(node.address) for node in own_nodes(it)] for it in snapshots.values()]
@@ -492,7 +500,11 @@ def show(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    run_module({**TOPOLOGY, "_lock": {"type": "dict"}}, show, answer=OF_TOPOLOGY)
+    run_module(
+        {**TOPOLOGY, "_lock": {"type": "dict"}, "_abilities": {"type": "list", "elements": "str"}},
+        show,
+        answer=OF_TOPOLOGY,
+    )
 
 
 if __name__ == "__main__":

@@ -50,6 +50,7 @@ class ProbeResults:
         coordination_refused: For each node and user of the Sentinels: the commands of a coordinated failover that it
             may not send.
         full_sync_refused: For each node: the users of replicas that could not get a full resync from it.
+        slaveof: For each node: whether Sentinel's command for a change of role is ``known``, ``renamed`` or ``disabled``.
     """
 
     held: Mapping[Address, str | None] = field(default_factory=dict)
@@ -63,6 +64,7 @@ class ProbeResults:
     write_rate_bytes_s: float | None = None
     coordination_refused: Mapping[tuple[Address, str], tuple[str, ...]] = field(default_factory=dict)
     full_sync_refused: Mapping[Address, tuple[str, ...]] = field(default_factory=dict)
+    slaveof: Mapping[Address, str | None] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)

@@ -20,7 +20,7 @@ from .connection import Client
 WATCH_S = 0.5
 """How long a master is watched for calls of a command that its replica lacks."""
 
-_OF_THE_SERVERS = frozenset(
+OF_THE_SERVERS = frozenset(
     {"acl", "auth", "client", "command", "config", "discard", "exec", "hello", "info", "module", "multi", "pfcount"}
     | {"ping", "psync", "publish", "pubsub", "replconf", "replicaof", "role", "slaveof", "subscribe", "sync", "time"}
 )
@@ -29,7 +29,7 @@ _OF_THE_SERVERS = frozenset(
 
 def application_commands(profile: Profile) -> set[str]:
     """Return the commands that applications have run on a master, without subcommands and those of modules."""
-    return {name.partition("|")[0] for name in profile.commands if "." not in name} - _OF_THE_SERVERS
+    return {name.partition("|")[0] for name in profile.commands if "." not in name} - OF_THE_SERVERS
 
 
 def unknown_commands(client: Client, names: Iterable[str]) -> frozenset[str]:

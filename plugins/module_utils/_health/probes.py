@@ -116,8 +116,10 @@ def run_probes(
     )
     addresses = [node.address for node in reachable]
     coordinates = any(view.coordinated for view in snapshot.reachable_sentinels)
+    slaveof = pool.gather(addresses, lambda address: _slaveof(pool, address))
     return replace(
         probes,
+        slaveof={address: None if isinstance(answer, Exception) else answer for address, answer in slaveof.items()},
         coordination_refused=coordination_refused(pool, snapshot, addresses) if coordinates else {},
         full_sync_refused=full_sync_refused(pool, snapshot, addresses),
         logins=try_logins(pool, *possible_links(snapshot, promoted)),
@@ -157,6 +159,15 @@ def _error_text(answer: object) -> str:
 
 def _node(snapshot: Snapshot, address: Address) -> NodeView:
     return next(node for node in snapshot.nodes if node.address == address)
+
+
+def _slaveof(pool: ConnectionPool, address: Address) -> str:
+    """Return whether a node knows ``SLAVEOF``. A switchover sends ``REPLICAOF``, so nothing else would notice."""
+    client = pool.node(address)
+    if any(client.query("COMMAND", "INFO", pool.options.renamed_commands.get("SLAVEOF", "SLAVEOF"))):
+        return "known"
+    # The whole list is long. It has a renamed command under its original name.
+    return "renamed" if any(row[0] == "slaveof" for row in client.query("COMMAND")) else "disabled"
 
 
 def _client_rows(pool: ConnectionPool, address: Address) -> tuple[ClientRow, ...]:

@@ -33,7 +33,7 @@ from .._model.deliberate import MAY_BE_DELIBERATE
 from .._model.errors import FailoverError
 from .._model.finding import OK, WARNING, Check
 from .._model.request import Request
-from .._model.snapshot import NodeView, Snapshot
+from .._model.snapshot import Snapshot
 from .._plan.reconnection import RECONNECT_POLL_S, RECONNECT_WAIT_S, awaits_reconnection
 from .._state.commands import PROBED_COMMANDS
 from .rows import Examined, with_outage, with_restart
@@ -100,17 +100,10 @@ def check_many(
             "checks": [it.as_row() for it in checks],
             "promotion_blockers": list_promotion_blockers(context),
             "skipped_writes": list_skipped_writes(context),
-            "saving": {str(node.address): _saving(node) for node in context.nodes},
             "snapshot": deployment_view(snapshot),
         }
 
     return list(_for_each(pool, take_snapshots(pool, master_names, settings=False, probe=True), probe, check).values())
-
-
-def _saving(node: NodeView) -> dict[str, bool]:
-    """Return whether ``appendonly`` and ``save`` are on. Only CONFIG GET shows the second."""
-    save = ((node.profile and node.profile.settings) or {}).get("save")
-    return {"appendonly": node.info.get("aof_enabled") == "1", **({} if save is None else {"save": bool(save)})}
 
 
 def _for_each(

@@ -215,6 +215,7 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
     own = [*window.recorded, *concerned(window.moves)]
     moves = (*earlier, *own)
     harms = [lost_masters(_nodes_in_visits(window, "lost_masters")), _second_masters(window)]
+    harms.append(servers.restarted_masters(_nodes_in_visits(window, "restarted_masters")))
     # The maintenance of a host that has failed may have cost writes, of which no switchover knows.
     is_open_ended = window.is_open_ended or any(harms) or bool(window.failure and _hosts(window))
     sentences = (
@@ -225,7 +226,7 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
         _count(moves, window) if moves or not window.failure or window.is_open_ended else _reason(window),
         *cost(moves, is_open_ended, window.has_unsure_roles),
         *packages.sentences(window.packages, window.installed, window.done),
-        *servers.sentences(window.servers, window.done),
+        *servers.sentences(window.servers, window.done, _nodes_in_visits(window, "restarted_elsewhere")),
         servers.unlike_builds(window.servers, window.done) or packages.unlike_versions(window.installed, window.done)
         if window.maintenance == "upgrade"
         else "",

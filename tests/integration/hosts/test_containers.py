@@ -162,6 +162,12 @@ def test_task_file_of_the_guide_changes_the_image_of_a_compose_project(workspace
         )
         site.wait_until_healthy()
         (site.project / "image.yml").write_text(guide_file("image.yml"))
-        run = roll(site, str(site.project / "image.yml"), rolling_hosts="redis-a", redis_tag="2")
+        run = roll(
+            site,
+            str(site.project / "image.yml"),
+            rolling_hosts="redis-a",
+            redis_tag="2",
+            compose_services="node sentinel",
+        )
         assert run.succeeded, run.stdout
         assert site.a.run("docker inspect -f '{{.Config.Image}}' node sentinel").split() == ["localhost/redis:2"] * 2

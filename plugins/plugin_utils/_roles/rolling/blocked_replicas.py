@@ -15,6 +15,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 
+from ....module_utils._model.abridged import abridged
 from ..._records.health import Health
 from ..._records.parser import parse
 from .order import MasterGroup
@@ -101,12 +102,13 @@ def judge_batch(
     batch: Sequence[str],
     later_hosts: Sequence[str],
     tolerated: Collection[str],
+    first_masters: Collection[str] = (),
 ) -> tuple[str, list[str]]:
     """Decide whether unpromotable replicas on the hosts just maintained (``batch``) must stop the rolling maintenance.
 
     Return (error message or "", warnings). ``blockers`` says which replicas cannot be promoted. The run stops if the
-    master has yet to move, and the same change on ``later_hosts`` would leave no replica to promote. The replica
-    addresses in ``tolerated`` only cause a warning.
+    same change on ``later_hosts`` would leave no replica to promote. The replica addresses in ``tolerated`` only cause
+    a warning. So do the ``first_masters`` if no switchover is left, because nobody has seen them as replicas before.
     """
     blocked = {it.address for it in blockers}
     failures, warnings = [], []
@@ -115,19 +117,36 @@ def judge_batch(
         if not own:
             continue
         text = f"a replica of {group.name} cannot take over: {_describe(own)}"
-        has_spare = any(
-            node.is_eligible and node.priority and node.address not in blocked and node.host not in later_hosts
-            for node in group.nodes
-        )
-        if has_spare or not group.master_on(later_hosts) or all(it.address in tolerated for it in own):
+        has_spare = any(node.address not in (*blocked, group.master) for node in group.candidates(later_hosts))
+        excused = (*tolerated, *(() if group.master_on(later_hosts) else first_masters))
+        if has_spare or all(it.address in excused for it in own):
             warnings.append(f"Warning: {text}")
         else:
             failures.append(text)
     advice = (
-        "If the maintenance caused this and does the same to the other replicas, the master cannot be moved. If the "
+        "If the maintenance caused this and does the same to the other replicas, none can replace the master. If the "
         f"change is meant for this host only, add {FIT_REPLICAS} to waivers."
     )
     return " ".join([*failures, advice]) if failures else "", warnings
+
+
+def without_priority(address: str) -> Blocker:
+    """Return the blocker of a replica that its maintenance has excluded from promotion."""
+    detail = f"{address} now has replica-priority 0, so Sentinel never promotes it"
+    return Blocker(address, "replica_priority", detail, "Give it its old priority again.")
+
+
+def other_settings(health: Iterable[Health], nodes: Collection[str]) -> list[str]:
+    """Return a warning if the ``nodes`` have other settings than their masters, which have not restarted yet."""
+    checks = (it for result in health for it in result.checks if it.name == "takeover_settings")
+    found = [it for it in checks if set(it.servers) & set(nodes)]
+    rows = (row for check in found for row in check.differences)
+    settings = dict.fromkeys(f"{it['setting']} {it['replica']} instead of {it['master']}" for it in rows)
+    warning = (
+        f"Warning: unlike the master, {abridged(it.servers[0] for it in found)} now has {', '.join(settings)}. If the "
+        "master's value was set only with CONFIG SET, every node loses it at its restart."
+    )
+    return [warning] if settings else []
 
 
 def _describe(blockers: Sequence[Blocker]) -> str:

@@ -8,24 +8,47 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping
 from dataclasses import replace
 
 from ....module_utils._model.wording import with_verb
-from ..._records.health import Health
-from ..pending_edits import Answer
+from ..._records.health import Topology
+from ..._records.parser import parse
 from . import servers
-from .blocked_replicas import FIT_REPLICAS, judge_batch, read_blockers
+from .blocked_replicas import FIT_REPLICAS, judge_batch, other_settings, read_blockers, without_priority
 from .edits import calls
-from .saving import lost_saving, other_settings, read_saving
+from .losses import Change, Stock, changes_between, losses, refused_questions, seen_from_hosts, stock_before
 from .state_file import finish
 from .takedown import replaced_sentinels
 from .turn import Turn
 
 
+def take_stock(turn: Turn, topology: Topology) -> list[str]:
+    """Note what the servers on the hosts can do before their turn. Return the lines to show."""
+    record, now = turn.record, parse(Stock, topology.raw.get("_stock"))
+    turn.progress.is_resumed = not set(record.in_hand).isdisjoint(turn.batch.hosts)
+    stored = record.before if turn.progress.is_resumed else Stock()
+    by_plan = {node: record.saving[node] for node in _master_of(turn) if node in record.saving}
+    turn.record = replace(record, before=stock_before(stored, now, by_plan))
+    return _tell_of_refusals(turn, now)
+
+
+def note_restarts(turn: Turn, topology: Topology) -> None:
+    """Note the servers on other hosts that have restarted during this turn. The run stops if one was a master."""
+    groups, progress = turn.groups(topology), turn.progress
+    now, own = servers.run_ids(groups), [it.address for it in servers.servers_on(groups, turn.batch.hosts)]
+    masters = servers.restarted(progress.masters, now, own)
+    found = {"restarted_masters": masters, "restarted_elsewhere": servers.restarted(progress.run_ids, now, own)}
+    progress.doubts = {**progress.doubts, **{key: them for key, them in found.items() if them}}
+    advice = "Make sure that the maintenance of a host restarts only the servers of that host."
+    turn.note_failure("maintenance", f"{servers.restarted_masters(masters)} {advice}" if masters else "")
+
+
 def prove(turn: Turn) -> None:
     """Note which servers were restarted. If the role has chosen a host's services, all of them must have been."""
-    groups = turn.groups(turn.topology(_lock={"maintained": []}))
+    topology = turn.topology(_lock={"maintained": []}, _abilities=list(turn.batch.servers))
+    note_restarts(turn, topology)
+    groups = turn.groups(topology)
     record, running = turn.record, servers.servers_on(groups, turn.batch.hosts)
     upgrades = {host: it for host, it in turn.restarts.items() if it.new_versions}
     turn.record = record = replace(
@@ -45,28 +68,35 @@ def prove(turn: Turn) -> None:
 
 
 def check_takeover(turn: Turn) -> None:
-    """Check that the replicas on the hosts could be promoted; if not, warn or stop.
+    """Stop if the servers on the hosts have lost an ability. If their replicas could not be promoted, warn or stop.
 
-    The check runs after the user's last task file, which may still configure those replicas.
+    It follows ``prove``, whose answers it compares, and the user's last task file, which may configure those servers.
     """
+    topology = turn.seen or turn.topology(_abilities=list(turn.batch.servers))
+    turn.stop_if("takeover", topology.failure(final_key="masters"))
+    now = parse(Stock, topology.raw.get("_stock"))
+    turn.show(_tell_of_refusals(turn, now))
     batch, record = turn.batch, turn.record
+    changes = changes_between(record.before, now, _master_of(turn))
+    _stop_for_losses(turn, changes)
     health = turn.check_health(turn.plan.touched, "before", patience_s=0)
     blockers = read_blockers(health, batch.waivers)
+    blockers += [without_priority(node) for node, it in changes.items() if it.lost("priority")]
     groups = batch.groups({it.item: it.snapshot for it in health}, record)
     later_hosts = [host for host in record.hosts if host not in (*record.done, *batch.hosts)]
     tolerated = [it.address for it in blockers] if FIT_REPLICAS in batch.waivers else record.blocked_before
-    _check_saving(turn, health, ())
-    failure, warnings = judge_batch(groups, blockers, batch.hosts, later_hosts, tolerated)
+    failure, warnings = judge_batch(groups, blockers, batch.hosts, later_hosts, tolerated, record.masters.values())
     first = (it for it in groups if it.master_on(later_hosts) and not it.on(record.done))
     turn.show(warnings or other_settings(health, [node.address for it in first for node in it.on(batch.hosts)]))
     _stop_if_harmed(turn, failure)
-    could_save = [node for it in groups for node in it.nodes if "dir" in record.saving.get(node.address, ())]
-    turn.progress.calls = tuple(calls("look", could_save, batch.hosts))
+    looked_at = [node for it in groups for node in it.nodes if node.address in record.saving]
+    turn.progress.calls = tuple(calls("look", looked_at, batch.hosts))
 
 
 def check_folders(turn: Turn) -> None:
-    """Check that the nodes may still write their data files, from the look that ``check_takeover`` has asked for."""
-    _check_saving(turn, (), turn.answers)
+    """Check that the nodes may still write their files, from the look that ``check_takeover`` has asked for."""
+    now = seen_from_hosts((node for nodes in turn.plan.nodes.values() for node in nodes), turn.answers)
+    _stop_for_losses(turn, changes_between(turn.record.before, now, {}))
 
 
 def release(turn: Turn) -> None:
@@ -77,9 +107,30 @@ def release(turn: Turn) -> None:
         turn.stop_if("done", f"{turn.progress.old_ids} To go on while the old id counts, set min_sentinels.")
 
 
-def _check_saving(turn: Turn, health: Sequence[Health], answers: Sequence[Answer]) -> None:
-    now = read_saving((node for nodes in turn.plan.nodes.values() for node in nodes), health, answers)
-    _stop_if_harmed(turn, lost_saving(turn.record.saving, now, turn.batch.waivers))
+def _master_of(turn: Turn) -> dict[str, str]:
+    """Return the name of the master for each node on the hosts."""
+    return {node.address: name for name, nodes in turn.plan.nodes.items() for node in nodes}
+
+
+def _tell_of_refusals(turn: Turn, now: Stock) -> list[str]:
+    """Return a line about the questions that the servers have refused, unless this maintenance has told of them."""
+    record = turn.record
+    if not (new := [it for it in refused_questions(now) if it not in record.refused_questions]):
+        return []
+    turn.record = replace(record, refused_questions=(*record.refused_questions, *new))
+    return [
+        f"Warning: the run may not send {' or '.join(new)}, so it can miss a lost user or command "
+        "(docs/reference/permissions.md)."
+    ]
+
+
+def _stop_for_losses(turn: Turn, changes: Mapping[str, Change]) -> None:
+    nodes, waivers = _master_of(turn), turn.batch.waivers
+    failure = " ".join(losses(changes, waivers))
+    # A cordon does nothing for a Sentinel.
+    if losses({server: it for server, it in changes.items() if server in nodes}, waivers):
+        _stop_if_harmed(turn, failure)
+    turn.stop_if("takeover", failure)
 
 
 def _stop_if_harmed(turn: Turn, failure: str) -> None:

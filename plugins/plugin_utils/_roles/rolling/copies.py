@@ -102,6 +102,6 @@ def _needs_role(turn: Turn, node: Node) -> bool:
 
 
 def _groups_for_edits(turn: Turn) -> list[MasterGroup]:
-    topology = turn.topology()
+    topology = turn.seen or turn.topology()
     turn.stop_if("edits", topology.failure(final_key="masters"))
     return turn.groups(topology)

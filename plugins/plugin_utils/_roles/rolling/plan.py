@@ -35,11 +35,11 @@ from .inventory import (
     warn_of_unmatched_sentinels,
 )
 from .look import Look, Server, disabled_units
+from .losses import seen_by_plan, seen_from_hosts
 from .order import batches, shared_machine_obstacles
 from .plan_text import plan_lines, summary
 from .readiness import failed_save_warnings, judge_hosts
 from .refused_writes import MIN_REPLICAS, refused_writes
-from .saving import read_saving, saving_before
 from .servers import servers_on
 from .state_file import (
     Record,
@@ -173,7 +173,7 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         is_open=True,
         # What an interrupted run's watcher has seen is not known.
         has_unsure_roles=record.has_unsure_roles or record.is_drained,
-        saving=saving_before(record.saving, read_saving(nodes, inputs.health, answers), _begun(groups, record)),
+        saving=seen_by_plan(record.saving, seen_from_hosts(nodes, answers), _begun(groups, record)),
         sentinels=tuple(sentinels),
         asked_sentinels=_normalize_sentinels(inputs.sentinels),
         blocked_before=_list_blocked_before(inputs, groups, record),

@@ -10,7 +10,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from ....module_utils._model.abridged import abridged, grouped
@@ -66,8 +66,35 @@ def after(outcomes: Sequence[Outcome], servers: Iterable[Node | Sentinel]) -> tu
     return tuple(found.values())
 
 
-def sentences(outcomes: Iterable[Outcome], done: Collection[str]) -> list[str]:
-    """Say which servers on the ``done`` hosts were restarted, and how their programs have changed."""
+def run_ids(groups: Sequence[MasterGroup]) -> dict[str, str]:
+    """Return the run id of every server that answers, by its address."""
+    servers: list[Node | Sentinel] = [node for group in groups for node in group.nodes]
+    servers += [sentinel for group in groups for sentinel in group.sentinels]
+    return {it.address: it.process.run_id for it in servers if it.process.run_id}
+
+
+def restarted(old: Mapping[str, str], now: Mapping[str, str], own: Collection[str]) -> list[str]:
+    """Return the servers that have another run id ``now``, apart from the host's ``own``."""
+    return [address for address, run_id in old.items() if now.get(address, run_id) != run_id and address not in own]
+
+
+def restarted_masters(masters: Sequence[str]) -> str:
+    """Say that these masters have restarted during the turn of another host; nothing if there are none."""
+    return abridged(masters) and (
+        f"{abridged(masters)} restarted as a master, without a switchover, so acknowledged writes may be lost."
+    )
+
+
+def sentences(outcomes: Iterable[Outcome], done: Collection[str], out_of_turn: Sequence[str] = ()) -> list[str]:
+    """Say which servers on the ``done`` hosts were restarted, and how their programs have changed.
+
+    The servers in ``out_of_turn`` have restarted while another host was maintained.
+    """
+    told = [f"Restarted during the turn of another host: {', '.join(out_of_turn)}."] * bool(out_of_turn)
+    return [*_by_verdict([it for it in outcomes if it.restarted or it.address not in out_of_turn], done), *told]
+
+
+def _by_verdict(outcomes: Iterable[Outcome], done: Collection[str]) -> list[str]:
     alike: dict[str, list[Outcome]] = {}
     for it in sorted((it for it in outcomes if it.host in done), key=lambda it: bool(it.restarted)):
         alike.setdefault(_verdict(it), []).append(it)

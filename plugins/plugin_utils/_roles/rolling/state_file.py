@@ -22,6 +22,7 @@ from ..._records.move import Move, read_move
 from ..._records.parser import parse
 from .groups import MasterGroup, RefusalError
 from .look import Look
+from .losses import Stock
 from .servers import Outcome
 
 UNREADABLE = "unreadable"
@@ -67,7 +68,8 @@ class Record:
             asked for.
         moves: What became of each master that was to leave a host.
         visits: For each time that hosts were taken away: ``hosts``, ``outcome``, ``began_at``, ``ended_at``, and any
-            ``second_masters``, ``unwatched`` nodes and ``lost_masters``.
+            ``second_masters``, ``unwatched`` nodes, ``lost_masters``, ``restarted_masters``, and the servers on other
+            hosts that were ``restarted_elsewhere``.
         in_hand: The hosts that were begun and are not done.
         cordoned: The hosts that the run cordoned when it stopped, because their replicas could not take over.
         blocked_before: The replicas that could not take over before the maintenance touched their hosts.
@@ -81,7 +83,10 @@ class Record:
         units: Address of a server -> its own unit of systemd, or its container. A server that is stopped no longer shows that.
         owners: Address of a server -> the package of its program. ``config_files`` has its file.
         packages: Host -> the version of each package before the upgrade. ``installed`` has those after it.
-        saving: Address of a node -> which of ``appendonly``, ``save`` and a writable ``dir`` it had before its maintenance.
+        saving: Address of a node -> whether it could write to its ``dir`` and ``rewrite`` its file before its maintenance.
+            Release 2.0.0 also noted ``appendonly`` and ``save`` here.
+        before: What the servers on the hosts in ``in_hand`` could do before the first attempt at those hosts.
+        refused_questions: The commands that a server has refused to the run, and of which the run has told.
         has_unsure_roles: Whether a node may have restarted as a second master without the run seeing it.
     """
 
@@ -109,6 +114,8 @@ class Record:
     packages: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     installed: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     saving: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    before: Stock = field(default_factory=Stock)
+    refused_questions: tuple[str, ...] = ()
     has_unsure_roles: bool = False
 
     def as_result(self) -> dict[str, Any]:
@@ -177,6 +184,8 @@ def read_record(state: object) -> Record:
 
 
 def _as_json(value: Any) -> Any:
+    if isinstance(value, Stock):
+        return {key: part for key, part in vars(value).items() if part}
     if isinstance(value, tuple):
         return list(map(_as_json, value))
     return value.as_result() if isinstance(value, Move) else asdict(value) if isinstance(value, Outcome) else value
@@ -324,7 +333,8 @@ def with_looks(record: Record, looks: Mapping[str, Look]) -> Record:
 
 def finish(record: Record, done: Iterable[str]) -> Record:
     """Return the state with these hosts marked as done, and no host in progress."""
-    return replace(record, done=tuple(dict.fromkeys([*record.done, *done])), in_hand=(), is_drained=False)
+    done = tuple(dict.fromkeys([*record.done, *done]))
+    return replace(record, done=done, in_hand=(), is_drained=False, before=Stock())
 
 
 def end(state: object, now: str, has_failed: bool = False) -> dict[str, Any]:

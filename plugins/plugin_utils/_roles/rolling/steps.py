@@ -17,7 +17,7 @@ from ..._common.results import Result
 from . import comparisons, copies, stop, switchovers, waits
 from .groups import RefusalError
 from .state_file import explain
-from .turn import Turn
+from .turn import StopError, Turn
 
 STEPS: Mapping[str, Callable[[Turn], None]] = {
     "copy_to_finish": copies.copy_to_finish,
@@ -40,6 +40,8 @@ STEPS: Mapping[str, Callable[[Turn], None]] = {
     "release": comparisons.release,
 }
 """The name of a step in the role's tasks -> its function."""
+BEFORE_THE_MAINTENANCE = ("check", "copy_to_drain", "put_back_with_role", "wait_for_aof")
+"""The steps whose topologies show which nodes are the masters before the hosts go down."""
 ALWAYS = ("copy_to_finish", "finish", "put_back", "prove")
 """The steps that also run after a failure. For example, a switchover that is left half done keeps blocking writes."""
 
@@ -53,6 +55,13 @@ class Steps(Turn):
             self.stop_if(self.progress.stage, self.progress.failure)
         try:
             STEPS[step](self)
+            if step in BEFORE_THE_MAINTENANCE:
+                self.note_run_ids()
+        except StopError:
+            if step in ("verify", "verify_again"):
+                # The run does not get to ``prove``, but its summary must tell of a master that has restarted.
+                comparisons.note_restarts(self, self.topology())
+            raise
         except RefusalError as refusal:
             self.stop_if("look", explain(refusal, self.batch.state_path))
 

@@ -18,6 +18,7 @@ from ..._records.move import Move, read_move
 from ..._records.parser import parse
 from ..._records.switchover import Drain
 from .batch import plan_takedown
+from .comparisons import take_stock
 from .moves import finishing_drains, with_results
 from .plan import too_late
 from .state_file import Record
@@ -39,8 +40,10 @@ def finish(turn: Turn) -> None:
 
 def check(turn: Turn) -> None:
     """Check that the hosts can be taken down, make the plan for them, and print which masters will move."""
-    topology = turn.topology(_lock={"maintained": list(turn.batch.servers)})
+    servers = list(turn.batch.servers)
+    topology = turn.topology(_lock={"maintained": servers}, _abilities=servers)
     _make_plan(turn, topology)
+    warnings = take_stock(turn, topology)
     if await_aof(turn, topology, "look"):
         # The servers may have changed during the wait, and not_after may have passed.
         topology, turn.progress.batch = turn.topology(), replace(turn.batch, began_at=turn.now())
@@ -52,7 +55,7 @@ def check(turn: Turn) -> None:
     lines = [f"{', '.join(turn.batch.hosts)}: {len(record.done)} of {len(record.hosts)} hosts are done"]
     for move in turn.plan.moves:
         lines.append(f"  {move.name} leaves {' for '.join(filter(None, (move.old_master, move.planned_master)))}")
-    turn.show(lines)
+    turn.show([*lines, *warnings])
 
 
 def drain(turn: Turn) -> None:
@@ -104,6 +107,7 @@ def _with_moves(turn: Turn, rows: Sequence[Move]) -> Record:
 
 def _drain(turn: Turn, **arguments: Any) -> Drain:
     arguments = {**turn.move_options, **turn.role_options("max_parallel"), **arguments}
+    turn.seen = None
     return parse(Drain, turn.run_module("drain", arguments))
 
 

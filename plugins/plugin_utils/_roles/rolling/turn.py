@@ -21,6 +21,7 @@ from ..pending_edits import Answer
 from .batch import Batch, Takedown
 from .groups import MasterGroup, Node
 from .restart import Restart
+from .servers import run_ids
 from .state_file import Record, read_record
 from .why import Why
 
@@ -46,6 +47,9 @@ class Progress:
         old_ids: What to do about Sentinels that have come back with new ids.
         is_cordoned: Whether the hosts have a cordon of this maintenance.
         lent: The files that have a role of ours in them, as ``HOST:FILE``.
+        is_resumed: Whether an earlier run has begun these hosts.
+        run_ids: The run id with which each server was first seen in this turn, by its address.
+        masters: The nodes that are the masters after the drain, each with the run id that it first had as a master.
     """
 
     batch: Batch
@@ -63,6 +67,9 @@ class Progress:
     old_ids: str = ""
     is_cordoned: bool = False
     lent: tuple[str, ...] = ()
+    is_resumed: bool = False
+    run_ids: Mapping[str, str] = field(default_factory=dict)
+    masters: Mapping[str, str] = field(default_factory=dict)
 
 
 @dataclass
@@ -80,6 +87,7 @@ class Turn:
         whys: What each host has last shown about its servers that are not back.
         shown_moves: The switchovers whose results a drain has printed so far.
         answers: The results of the calls that the last task has asked for.
+        seen: The last topology that this task has asked for, unless a drain has outdated it.
     """
 
     progress: Progress
@@ -93,6 +101,7 @@ class Turn:
     whys: Sequence[Why] = ()
     shown_moves: list[Move] = field(default_factory=list)
     answers: Sequence[Answer] = ()
+    seen: Topology | None = None
 
     @property
     def batch(self) -> Batch:
@@ -111,8 +120,12 @@ class Turn:
         self.progress.state = record.as_result()
 
     def has_cleanup(self) -> bool:
-        """Return whether the hosts have a cordon of this maintenance, or may have a role in a read-only file."""
-        return self.owns_cordon() or not set(self.batch.edits.lent).isdisjoint(self.batch.hosts)
+        """Return whether the hosts have a cordon of this maintenance, or may have a role in a read-only file.
+
+        The plan of a resumed run cannot see the file of a node that is down.
+        """
+        is_lent = not set(self.batch.edits.lent).isdisjoint(self.batch.hosts)
+        return self.owns_cordon() or is_lent or self.progress.is_resumed
 
     def note_failure(self, stage: str, failure: str) -> None:
         """Keep the first ``failure`` that is not empty. The next step stops for it, unless it is in ``ALWAYS``."""
@@ -141,7 +154,16 @@ class Turn:
         return replace(record, visits=(*record.visits, {**visit, "ended_at": self.now(), **self.progress.doubts}))
 
     def topology(self, **arguments: Any) -> Topology:
-        return parse(Topology, self.run_module("topology_info", arguments))
+        self.seen = parse(Topology, self.run_module("topology_info", arguments))
+        return self.seen
+
+    def note_run_ids(self) -> None:
+        """Note from the topology that was last seen which processes must outlast the maintenance of the hosts."""
+        if self.seen and (groups := self.groups(self.seen)):
+            progress, now = self.progress, run_ids(groups)
+            progress.run_ids = {**now, **progress.run_ids}
+            masters = (group.master for group in groups if group.master in now)
+            progress.masters = {it: progress.masters.get(it, now[it]) for it in masters}
 
     def groups(self, topology: Topology) -> list[MasterGroup]:
         return self.batch.groups(topology.masters, self.record)

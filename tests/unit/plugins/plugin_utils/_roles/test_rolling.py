@@ -535,6 +535,8 @@ class Visit:
     def run(self, step):
         """Run a step as the next task does, and return the calls of the script that it asks for."""
         self.steps.progress = parse(Progress, json.loads(json.dumps(asdict(self.steps.progress))))
+        # Only these steps follow a query in their task.
+        self.steps.seen = self.steps.seen if step in ("copy_without_hook", "check_takeover") else None
         self.steps.receive([])
         self.steps.run(step)
         return self.steps.progress.calls
@@ -1010,7 +1012,7 @@ def test_state_file_is_saved_before_and_after_drain() -> None:
 def test_host_maintenance_stops_at_first_failed_step(fails_at: int, stage: str) -> None:
     """Only the result of a drain is still stored."""
     failed = Visit(fails_at=fails_at)
-    assert failed.calls == ALL_CALLS[: fails_at + 1 + (fails_at == 4)]
+    assert failed.calls == ALL_CALLS[: fails_at + 1 + (fails_at == 4)] + ["topology_info"] * (fails_at in (6, 7))
     assert (failed.stopped["stage"], failed.stopped["done"]) == (stage, [])
 
 

@@ -28,17 +28,23 @@ def precheck(blocked_hosts, status="ok"):
         pytest.param("b", "ca", [], True, False, id="the first replica"),
         pytest.param("bc", "a", [], True, False, id="the last good replica"),
         pytest.param("b", "a", [], False, True, id="another replica stays good"),
-        pytest.param("b", "c", [], False, True, id="the master need not move"),
+        pytest.param("b", "c", [], True, False, id="the master need not move"),
+        pytest.param("b", "", [], False, True, id="a replica outside the run stays good"),
+        pytest.param("bc", "", [], True, False, id="the last good replica, and the master stays"),
         pytest.param("b", "ca", ["b:1"], False, True, id="blocked before"),
         pytest.param("c", "ca", [], False, False, id="another host"),
     ],
 )
-def test_newly_ineligible_replica_stops_maintenance_only_if_later_drain_would_fail(
-    blocked, later, tolerated, stops, warns
-):
+def test_newly_ineligible_replica_stops_maintenance_only_if_none_would_be_left(blocked, later, tolerated, stops, warns):
     blockers = blocked_replicas.read_blockers(precheck(blocked), [])
     failure, warnings = blocked_replicas.judge_batch(GROUPS, blockers, ["b"], list(later), tolerated)
     assert (bool(failure), bool(warnings)) == (stops, warns)
+
+
+@pytest.mark.parametrize(("later", "stops"), [("", False), ("a", True)])
+def test_former_master_that_cannot_take_over_stops_the_run_only_if_a_switchover_is_left(later, stops):
+    blockers = blocked_replicas.read_blockers(precheck("bc"), [])
+    assert bool(blocked_replicas.judge_batch(GROUPS, blockers, ["b"], list(later), [], ["b:1"])[0]) == stops
 
 
 @pytest.mark.parametrize(

@@ -147,7 +147,7 @@ def test_master_that_has_moved_back_stops_the_run_before_the_maintenance():
 @pytest.mark.parametrize("after_tasks", ["", "/after.yml"])
 def test_nodes_may_be_promoted_again_in_the_users_last_tasks(after_tasks):
     visit = Visit(at(["redis-2"], servers=[NODE]), ("check", "verify"), after_tasks=after_tasks)
-    assert visit.arguments["topology_info"] == {"_lock": {"maintained": [] if after_tasks else [NODE]}}
+    assert visit.arguments["topology_info"]["_lock"] == {"maintained": [] if after_tasks else [NODE]}
 
 
 def test_switchover_that_was_shown_stays_recorded_if_its_drain_is_killed():

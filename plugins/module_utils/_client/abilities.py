@@ -1,0 +1,175 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Reads what some servers can do, so that a rolling maintenance can compare that before and after their host's turn.
+
+The answers go into the state file, so they are only names: never a password, or a hash of one.
+plugin_utils/_roles/rolling/losses.py decides which differences matter.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from contextlib import closing
+from typing import Any, NamedTuple
+
+from .._checks.difference import shown
+from .._model.address import Address
+from .._model.errors import ReplyError, ServerError
+from .._model.failover_commands import FAILOVER_COMMANDS
+from .._model.identity import own_nodes
+from .._model.profile import User, count_calls, parse_users
+from .._model.replies import ClientRow, parse_client_list
+from .._model.snapshot import NodeView, SentinelView, Snapshot
+from .known_commands import OF_THE_SERVERS
+from .pool import ConnectionPool
+
+Abilities = dict[str, list[str]]
+"""What one server has, as names by their kind. A kind is missing if the server does not tell."""
+
+WORKING_DOWN_AFTER_MS = range(100, 300_001)
+"""Sentinel's timer ticks every 100 ms. With more than five minutes, a failover comes too late to count as one."""
+WORKING_FAILOVER_TIMEOUT_MS = 1000
+"""Sentinel needs up to a second to see a promotion, and gives up a failover that takes longer than its timeout."""
+_USES_OF_A_SENTINEL = (
+    ("GET-MASTER-ADDR-BY-NAME", "any"),
+    ("MASTERS",),
+    ("IS-MASTER-DOWN-BY-ADDR", "192.0.2.1", 6379, 0, "*"),
+)
+"""Clients find the master with one of the first two, and peers ask for votes. They are only for ``ACL DRYRUN``."""
+
+
+class _Use(NamedTuple):
+    """How often a node has run each command, and its application connections."""
+
+    calls: Counter[str]
+    clients: Sequence[ClientRow]
+
+
+def read_abilities(pool: ConnectionPool, snapshots: Mapping[str, Snapshot], servers: Collection[str]) -> dict[str, Any]:
+    """Return the ``abilities`` of the ``servers`` by address, and the ``calls`` of each command by master.
+
+    The calls are those on the master's other nodes, because a restart resets a node's statistics.
+    """
+    nodes = {name: [it for it in own_nodes(snapshot) if it.reachable] for name, snapshot in snapshots.items()}
+    nodes = {name: them for name, them in nodes.items() if any(str(it.address) in servers for it in them)}
+    abilities, calls = _of_sentinels(pool, snapshots.values(), servers), {}
+    for name, answer in pool.gather(nodes, lambda name: _of_nodes(pool, nodes[name], servers)).items():
+        if not isinstance(answer, ServerError):
+            abilities.update(answer[0])
+            calls[name] = answer[1]
+    printable = {
+        server: {kind: list(map(shown, names)) for kind, names in it.items()} for server, it in abilities.items()
+    }
+    return {"abilities": printable, "calls": calls}
+
+
+def _of_nodes(
+    pool: ConnectionPool, nodes: Sequence[NodeView], servers: Collection[str]
+) -> tuple[dict[str, Abilities], dict[str, int]]:
+    own = [it for it in nodes if str(it.address) in servers]
+    uses = {it.address: _use(pool, it.address, it in own or it.is_master) for it in nodes}
+    calls = sum((uses[it.address].calls for it in nodes if it not in own), Counter[str]())
+    called = {name: count for name, count in calls.items() if name not in OF_THE_SERVERS}
+    # The master's clients come to a replica when it takes over.
+    clients = [row for use in uses.values() for row in use.clients]
+    return {str(it.address): _of_node(pool, it, called, clients) for it in own}, called
+
+
+def _use(pool: ConnectionPool, address: Address, with_clients: bool) -> _Use:
+    questions: list[tuple[object, ...]] = [("CLIENT", "ID"), ("CLIENT", "LIST")]
+    with closing(pool.node(address)) as client:
+        replies = client.query_many([("INFO", "commandstats"), *questions * with_clients], keep_errors=True)
+    statistics, own_id, listed = (*replies, None, None)[:3]
+    rows = parse_client_list(listed) if isinstance(listed, str) else ()
+    return _Use(count_calls(str(statistics)), [it for it in rows if it.is_application and it.id != own_id])
+
+
+def _of_node(pool: ConnectionPool, node: NodeView, called: Iterable[str], clients: Sequence[ClientRow]) -> Abilities:
+    renamed = pool.options.renamed_commands
+    commands = {name: renamed.get(name.upper(), name) for name in (*FAILOVER_COMMANDS, *called)}
+    with closing(pool.node(node.address)) as client:
+        users, socket, rows = client.query_many(
+            [("ACL", "LIST"), ("CONFIG", "GET", "unixsocket"), ("COMMAND", "INFO", *commands.values())],
+            keep_errors=True,
+        )
+    found = {
+        "appendonly": ["appendonly"] * (node.info.get("aof_enabled") == "1"),
+        "config_file": ["config_file"] * bool(node.info.get("config_file")),
+        "priority": ["priority"] * (node.number("replica-priority") != 0),
+        "connected_users": sorted({it.user for it in clients}),
+        "socket_users": sorted({it.user for it in clients if "U" in it.flags}),
+    }
+    if "save" in node.config:
+        found["save"] = ["save"] * bool(node.config["save"])
+    if isinstance(socket, list):
+        found["unixsocket"] = [str(it) for it in socket[1:] if it]
+    if isinstance(users, list):
+        found["users"] = sorted(_enabled(users))
+    if isinstance(rows, list):
+        found["commands"] = sorted(name for name, row in zip(commands, rows) if row)
+    return found
+
+
+def _enabled(reply: Iterable[object]) -> dict[str, User]:
+    return {name: user for name, user in parse_users(reply, fingerprint=str).items() if user.enabled}
+
+
+def _of_sentinels(
+    pool: ConnectionPool, snapshots: Iterable[Snapshot], servers: Collection[str]
+) -> dict[str, Abilities]:
+    views: dict[Address, list[tuple[SentinelView, int]]] = {}
+    for snapshot in snapshots:
+        for view in snapshot.monitoring_sentinels:
+            views.setdefault(view.address, []).append((view, len(snapshot.present_sentinels)))
+    own = [it for it in views if str(it) in servers]
+    lists = pool.gather(views if own else (), lambda it: pool.sentinel(it).query("ACL", "LIST"))
+    users = {address: _enabled(it) for address, it in lists.items() if isinstance(it, list)}
+    peers = [them for address, them in users.items() if address not in own]
+    # Sentinels of Redis 6.0 have no users.
+    users |= {it: {} for it in own if views[it][0][0].version < (6, 2, 0)}
+    logins = pool.gather((it for it in own if it in users), lambda it: _logins(pool, it, users[it], peers))
+    known = {address: it for address, it in logins.items() if not isinstance(it, ServerError)}
+    return {str(it): {**_settings(views[it]), **known.get(it, {})} for it in own}
+
+
+def _settings(views: Sequence[tuple[SentinelView, int]]) -> Abilities:
+    """Return the masters for which a Sentinel has each ability. ``views`` has its view of each, and how many watch it."""
+    entries = [(view.master, count) for view, count in views if view.master]
+    return {
+        "client-reconfig-script": [it.name for it, _count in entries if it.client_reconfig_script],
+        "notification-script": [it.name for it, _count in entries if it.notification_script],
+        "quorum": [it.name for it, count in entries if it.quorum < count or count < 3],
+        "timeouts": [
+            it.name
+            for it, _count in entries
+            if it.down_after_ms in WORKING_DOWN_AFTER_MS and it.failover_timeout_ms >= WORKING_FAILOVER_TIMEOUT_MS
+        ],
+    }
+
+
+def _logins(
+    pool: ConnectionPool, address: Address, users: Mapping[str, User], peers: Sequence[Mapping[str, User]]
+) -> Abilities:
+    """Return a Sentinel's users, those that have a password of its ``peers``, and those that may make use of it."""
+
+    def shares_a_password(name: str) -> bool:
+        ours, others = users[name].passwords, [it[name].passwords for it in peers if name in it]
+        # AUTH with a password alone is an error where the user default has none.
+        is_open = ours is None and name != "default"
+        return is_open or not others or any(ours == it or (ours and it and ours & it) for it in others)
+
+    def may_use(name: str) -> bool:
+        questions = [("ACL", "DRYRUN", name, "SENTINEL", *it) for it in _USES_OF_A_SENTINEL]
+        replies = pool.sentinel(address).query_many(list(questions), keep_errors=True)
+        # Redis 6.2 has no ACL DRYRUN.
+        return any(it == "OK" or isinstance(it, ReplyError) for it in replies)
+
+    return {
+        "sentinel_users": sorted(users),
+        "sentinel_passwords": sorted(filter(shares_a_password, users)),
+        "sentinel_rights": sorted(filter(may_use, users)),
+    }
