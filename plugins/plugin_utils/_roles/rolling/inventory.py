@@ -11,6 +11,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
+from ansible.module_utils.common.validation import check_type_dict
+
 from ....module_utils._input import addresses
 from ....module_utils._model.abridged import abridged, grouped
 from ....module_utils._model.snapshot import is_loopback
@@ -46,7 +48,7 @@ def hosts_found_indirectly(
     groups: Sequence[MasterGroup],
     hosts: Mapping[str, Sequence[str]],
     named: Sequence[str],
-    address_map: Mapping[str, str],
+    address_map: object,
     look_up: LookUp,
 ) -> dict[str, tuple[str, ...]]:
     """Return the hosts on which ``address_map`` or DNS finds further servers, if the run would be refused otherwise.
@@ -77,13 +79,15 @@ def hosts_found_indirectly(
     return found
 
 
-def _mapped_machines(groups: Sequence[MasterGroup], address_map: Mapping[str, str]) -> dict[str, str]:
+def _mapped_machines(groups: Sequence[MasterGroup], address_map: object) -> dict[str, str]:
     """Return the address to which ``address_map`` leads each host that Sentinel announces, if that shows its machine.
 
     Loopback is a tunnel or a published port. An address that several nodes or several Sentinels of a master share may
     be a gateway.
     """
-    pairs = [(addresses.one(announced), addresses.one(reached)) for announced, reached in address_map.items()]
+    # It may be a text. A module has accepted it already.
+    given = check_type_dict(address_map or {})
+    pairs = [(addresses.one(announced), addresses.one(reached)) for announced, reached in given.items()]
     mapped = {str(announced).lower(): reached.host.lower() for announced, reached in pairs if reached}
     routes, shared = set(), set()
     for servers in (it for group in groups for it in (group.nodes, group.sentinels)):

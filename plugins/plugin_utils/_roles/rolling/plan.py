@@ -101,7 +101,7 @@ class PlanInput:
     groups: Result
     missing: tuple[str, ...]
     sentinels: object
-    address_map: Mapping[str, str]
+    address_map: object
     state: object
     state_path: str
     has_state_file: bool
@@ -219,7 +219,7 @@ def _refusal(obstacles: Sequence[str]) -> str:
 def _match_hosts(
     inputs: PlanInput, look_up: LookUp
 ) -> tuple[PlanInput, list[MasterGroup], list[str], dict[str, tuple[str, ...]]]:
-    """Return the input with the addresses that DNS or ``address_map`` has added, the masters, the hosts to maintain, and those addresses.
+    """Return the input with the addresses found indirectly, the masters, the hosts to maintain, and those addresses.
 
     Raises:
         RefusalError: The inventory does not fit the servers. It also tells what would be refused once it does.

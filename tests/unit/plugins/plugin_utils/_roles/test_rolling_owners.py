@@ -163,7 +163,5 @@ def test_host_is_found_by_address_map_or_the_refusal_has_the_value_to_set(reache
 
 
 def test_address_map_does_not_move_a_server_that_the_inventory_has_placed():
-    found = mapped(
-        {"192.0.2.1": "10.0.0.9", "192.0.2.3": "10.0.0.3"}, ["192.0.2.1", "192.0.2.2", "10.0.0.3", "10.0.0.9"]
-    )
+    found = mapped("192.0.2.1=10.0.0.9,192.0.2.3=10.0.0.3", ["192.0.2.1", "192.0.2.2", "10.0.0.3", "10.0.0.9"])
     assert (sorted(found["order"]), found["resolved"]) == (["db1", "db2", "db3"], {"db3": ["10.0.0.3", "192.0.2.3"]})
