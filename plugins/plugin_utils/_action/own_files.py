@@ -14,6 +14,7 @@ from __future__ import annotations
 import contextlib
 import copy
 import hashlib
+import os
 import threading
 import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -81,7 +82,7 @@ class OwnFilesAction(LiveAction):
         unmatched = [node.address for _name, node in nodes if not host_of(node.address, hosts)]
         hosts = {**hosts, **resolved_hosts(hosts, unmatched, look_up)}
         files = ((name, NodeFile(host_of(it.address, hosts), it.config_file, it.process_id)) for name, it in nodes)
-        return [file for name, file in files if file.host and (name in moving or _note_of(file).exists())]
+        return [file for name, file in files if file.host and (name in moving or os.access(_note_of(file), os.F_OK))]
 
     @contextlib.contextmanager
     def keeping(self, files: Sequence[NodeFile], task_vars: dict[str, Any]) -> Iterator[None]:

@@ -32,6 +32,9 @@ _PUBSUB_RULES = frozenset(
 )
 """The rules that let a user publish or subscribe."""
 
+_MONITORING_RULES = frozenset({"+info", "+ping", "+role", "+config|get", "+client", "+slowlog", "+latency"})
+"""Rules that reach no key, whatever the user's key patterns are."""
+
 Finding = tuple[bool, str, str, str]
 """A tuple of: whether the replica permits less, the attribute that differs, the master's value, the replica's value."""
 
@@ -114,14 +117,17 @@ def _difference(pair: Pair, name: str, finding: Finding) -> Difference:
 def _is_agent(pair: Pair, name: str) -> bool:
     """Return whether a user of the master can reach no data, and nobody who would follow the master logs in with it."""
     user, clients = (pair.of_master.users or {}).get(name), pair.of_master.clients
-    if user is None or clients is None or user.keys or user.more:
+    if user is None or clients is None or user.more:
         return False
+    grants = _granted(user.commands)
+    only_monitors = bool(grants) and all({it, it.partition("|")[0]} & _MONITORING_RULES for it in grants)
+    may_use_keys = bool(user.keys) and not only_monitors
     may_use_channels = user.channels != frozenset() and not _PUBSUB_RULES.isdisjoint(user.commands)
     # A client on the master's own host, such as an exporter, stays with that node.
     hosts = (row.host for row in clients.rows if row.user == name and "U" not in row.flags)
     is_connected = any(is_loopback(pair.master.address.host) or not is_loopback(host) for host in hosts)
     of_servers = {*clients.of_sentinels, *(it for it in pair.values("masteruser") if it)}
-    return not (may_use_channels or is_connected or name in of_servers)
+    return not (may_use_keys or may_use_channels or is_connected or name in of_servers)
 
 
 def _how_to_save_users(pair: Pair) -> str:

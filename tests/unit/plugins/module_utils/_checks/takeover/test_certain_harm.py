@@ -101,6 +101,7 @@ def test_calls_of_subcommands_count_for_their_command():
     [
         ("resetchannels -@all +info", "", {}, SLIGHT),
         ("&* -@all +info", "", {}, SLIGHT),
+        ("~* -@all +info +config|get", "", {}, SLIGHT),
         ("resetchannels +@all", "", {}, SLIGHT),
         ("-@all +info", "id=9 addr=127.0.0.1:5 name= flags=N db=0 user=agent", {}, SLIGHT),
         ("-@all +info", "id=9 addr=10.0.0.9:5 name= flags=N db=0 user=agent", {}, CRITICAL),
