@@ -18,6 +18,7 @@ breaking_changes:
     health_check, status - the new check ``sentinel_commands`` warns of a node that has disabled ``SLAVEOF``, because
     Sentinel cannot promote it. With ``fail_on=warning``, enable that command first.
 bugfixes:
+  - rolling - a unit that systemd has stopped together with a server is started again, also by a resumed run.
   - rolling - the summary names every server that has restarted during the turn of another host.
   - rolling - a resumed run takes its two lines out of a read-only ``redis.conf`` also if the node was down at its start.
   - >-

@@ -14,7 +14,7 @@ Properties = Dict[str, str]
 """What ``systemctl show`` has printed about a unit. It is empty without systemd."""
 _STOPPED_WITH_IT = ("RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf")
 _PROPERTIES = (
-    "Id,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,TriggeredBy,MainPID,SourcePath,ExecStop,"
+    "Id,Type,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,TriggeredBy,MainPID,SourcePath,ExecStop,"
     "ExecStopPost,Result,Job,ConditionResult,ConditionTimestampMonotonic," + ",".join(_STOPPED_WITH_IT)
 )
 

@@ -38,13 +38,14 @@ from .._roles.rolling.look import (
     DEFAULT_SERVICES,
     Fault,
     Look,
+    dependents_of,
     needs_reload,
     questions,
     restarted_since,
     services_now,
 )
 from .._roles.rolling.readiness import no_package_message
-from .._roles.rolling.restart import Restart, restart_unit, systemd_failure
+from .._roles.rolling.restart import Restart, reload_failure, restart_unit
 from .._roles.window import failure_of
 from .window import WindowAction
 
@@ -108,7 +109,7 @@ class OwnHostAction(WindowAction):
             if result.get("failed"):
                 # dnf has the causes apart from its message.
                 return {**result, "msg": ". ".join(map(str, [result.get("msg"), *result.get("failures", ())]))}
-            if result.get("changed") and look.facts.systemd and (cause := self._tell_systemd("reload")):
+            if result.get("changed") and look.facts.systemd and (cause := self._reload()):
                 return {"failed": True, "changed": True, "msg": cause}
             is_changed = is_changed or bool(result.get("changed"))
             # Any of them may have the fix: a distribution offers it in another repository than the installed version.
@@ -130,16 +131,21 @@ class OwnHostAction(WindowAction):
         services = [it for it in services_now(self._planned, look) if it not in new or it in look.facts.outdated]
         # The run stops a server in a container itself, so it must know beforehand that the unit can start it again.
         owners = [it.unit for it in look.containers.values() if it.unit in services]
-        if needs_reload(look, services) and (cause := self._tell_systemd("reload", *owners)):
+        if needs_reload(look, services) and (cause := self._reload(*owners)):
             return {"failed": True, "msg": f"{cause} No server was stopped."}
         units = sorted(set(look.facts.within.values()))
+        # Those that run now were not stopped by the user's tasks.
+        dependents = (*self.value_of("__rolling_old_dependents"), *dependents_of(look, services))
+        told = Restart(str(self.start["began_s"]), False, {}, {}, tuple(dict.fromkeys(dependents)))
         for name in services:
             self.terminal.show(f"{host}: restarts {in_words(name)}")
             # A restart spreads to the units that are part of the service, but systemctl does not wait for those.
             awaited = units if name == services[-1] else []
             if cause := self._restart(name, look, awaited, name in new):
-                return {"failed": True, "msg": cause}
-        told = Restart(str(self.start["began_s"]), look.has_default_services, old_versions, look.facts.installed)
+                return {"failed": True, "msg": cause, **asdict(told)}
+        if cause := next(filter(None, map(self._start, told.dependents)), ""):
+            return {"failed": True, "msg": cause, **asdict(told)}
+        told = Restart(told.run_began_s, look.has_default_services, old_versions, look.facts.installed, told.dependents)
         return {"changed": bool(services), **asdict(told)}
 
     def await_start(self, down_since_s: float) -> dict[str, Any]:
@@ -209,14 +215,18 @@ class OwnHostAction(WindowAction):
         if containers := [it for it in look.containers.values() if it.service == look.unit_of(name)]:
             stops = (run(it.container, it.server_pid, "stop", "stopping") for it in containers)
             cause = next(filter(None, stops), "")
-            cause = cause or run(name, main if containers[0].unit else containers[0].pid, "start", "wait")
-            # systemd stops a unit that is bound to one whose process has ended.
-            dependent = look.facts.dependent.get(containers[0].unit, ())
-            if dependent and cause:
-                command = f"systemctl start {' '.join(dependent)}"
-                return f"{cause.rstrip('. ')}. Units that depend on it may have stopped too. Once it runs again, run: {command}"
-            return self._tell_systemd("revive", *dependent) if dependent else cause
+            return cause or run(name, main if containers[0].unit else containers[0].pid, "start", "wait")
         return run(name, main, "start" if is_container(name) else "restart", "wait")
+
+    def _start(self, unit: str) -> str:
+        """Start a unit that systemd may have stopped with a server. Return why that has failed; empty if it has not."""
+
+        def call(action: str) -> str:
+            # The script only starts a unit whose main process is not the given one.
+            return self._run_script(action, unit, "none")
+
+        cause = restart_unit(unit, self.options["timeout"], call, self.terminal.show, time.monotonic)
+        return cause and f"{cause.rstrip('. ')}. That unit depends on a restarted one"
 
     def _restart_service(self, name: str) -> str:
         result = self.run_action("ansible.legacy.service", {"name": name, "state": "restarted"})
@@ -278,9 +288,9 @@ class OwnHostAction(WindowAction):
                 found["refusals" if maintenance == "restart" else "doubts"].append(f"{error}.")
         return {**found, "maintenance": maintenance, "has_before_tasks": has_before_tasks}
 
-    def _tell_systemd(self, action: str, *units: str) -> str:
-        """Run the action ``reload`` or ``revive``, and return why it has failed; empty if it has not."""
-        return systemd_failure(action, units, self._run_script(action, *units))
+    def _reload(self, *units: str) -> str:
+        """Reload systemd, which must then be able to load the ``units``. Return why that has failed, or an empty text."""
+        return reload_failure(self._run_script("reload", *units))
 
     def _run_script(self, *arguments: str) -> str:
         """Run redis_ha_restart.sh, and return its output. If it could not run, tell that in its words."""

@@ -6,9 +6,8 @@
 #     sh -s -- restart|wait|aof UNIT PID [AWAITED]... <redis_ha_restart.sh
 #     sh -s -- stop|stopping ENGINE/NAME PID <redis_ha_restart.sh
 #     sh -s -- start UNIT|ENGINE/NAME PID <redis_ha_restart.sh
-#     sh -s -- reload|revive [UNIT]... <redis_ha_restart.sh
+#     sh -s -- reload [UNIT]... <redis_ha_restart.sh
 # "reload" fails if systemd cannot load one of the units afterwards, so that its server is not stopped in vain.
-# "revive" starts the units that systemd has stopped together with a container's unit.
 # "aof" only waits until the server has written its append-only file.
 # An engine kills a server that is still saving after 10 s. So "stop" ends the server in a container by its PID, and
 # "stopping" waits for that again. "start" then gets the PID of the unit's or the container's first process.
@@ -67,9 +66,8 @@ reload() {
         case $(property LoadState) in loaded | '') ;; *) echo "$unit cannot be loaded ($(property LoadState)). Correct the files of that unit" && return 1 ;; esac
     done
 }
-revive() { systemctl start --no-block -- "$@"; }
 
-if [ "$1" = reload ] || [ "$1" = revive ]; then
+if [ "$1" = reload ]; then
     if said=$("$@" 2>&1); then echo "done"; else tell_of_failure; fi
     exit
 fi

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import json
-import re
 
 import pytest
 from integration.hosts.test_second_master import no_write_is_lost
@@ -100,10 +99,10 @@ def test_new_image_of_a_quadlet_takes_effect_and_a_unit_that_is_bound_to_it_runs
         assert ("dependent units app" in plan_of(run), site.b.run("systemctl is-active app")) == (True, "active")
         site.b.run("sed -i s/redis:2/redis:3/ /etc/containers/systemd/node.container")
         stopped = roll(site, "restart", **ONLY_B)
-        (remedy,) = set(re.findall(r"Once it runs again, run: (systemctl start \w+)", stopped.stdout))
+        assert "may have stopped app on redis-b too" in stopped.message, stopped.stdout
         site.b.run(f"podman tag {IMAGE} localhost/redis:3")
         assert roll(site, "restart", **ONLY_B).succeeded
-        assert site.b.run(f"{remedy}; systemctl is-active app") == "active"
+        assert site.b.run("systemctl is-active app") == "active"
 
 
 def test_plan_says_why_it_will_not_restart_or_upgrade_a_container(workspace):

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import functools
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from ....module_utils._host.config import source_of
@@ -31,6 +31,7 @@ class Facts:
         user: The user who ran it, unless that is root.
         service: The services that exist. ``unit`` has the real name of each, and ``main`` the PID of its main process.
         dependent: A service -> the active services that systemd stops or restarts together with it.
+        oneshot: Those of them that only run a job. A start would repeat it.
         disabled: A service that nothing starts at boot -> the state of its unit file, such as ``static``.
         changed: The services whose unit files may have changed since systemd read them.
         by_hand: The PIDs of the servers that run in no unit or in that of a login, although the host has systemd.
@@ -56,6 +57,7 @@ class Facts:
     main: Mapping[str, str]
     stopped: tuple[str, ...]
     dependent: Mapping[str, tuple[str, ...]]
+    oneshot: tuple[str, ...]
     disabled: Mapping[str, str]
     changed: tuple[str, ...]
     by_hand: tuple[str, ...]
@@ -239,6 +241,13 @@ def questions(look: Look, planned: Look) -> dict[str, list[str]]:
         # A package may also be given by a version, a pattern or a file.
         "packages": [it for it in look.packages if re.fullmatch(r"[a-z0-9+-]+", it)],
     }
+
+
+def dependents_of(look: Look, services: Sequence[str]) -> list[str]:
+    """Return the running units, other than the servers' own, that a restart of ``services`` may leave stopped."""
+    found = (unit for name in services for unit in look.facts.dependent.get(name, ()))
+    left_out = {*map(look.unit_of, services), *look.facts.within.values(), *look.facts.oneshot}
+    return [unit for unit in dict.fromkeys(found) if unit not in left_out]
 
 
 def services_to_restart(look: Look) -> list[str]:

@@ -67,7 +67,7 @@ def _switchovers(groups: Sequence[MasterGroup], host: str) -> str:
 def _work(look: Look) -> tuple[str, ...]:
     """Say what the maintenance does on a host."""
     services = services_to_restart(look) if look.has_answered else ()
-    owned = (look.facts.dependent.get(it.unit, ()) for it in look.containers.values() if it.service in services)
+    owned = (look.facts.dependent.get(it, ()) for it in services)
     dependents = dict.fromkeys(name for names in owned for name in names if name not in services)
     parts = (
         f"runs the tasks in {look.maintenance}" if look.maintenance not in ("", *READY_MADE) else "",

@@ -27,12 +27,14 @@ class Restart:
         run_began_s: Identifies the run, because a play may have several.
         has_chosen_services: Whether the role itself has chosen the services to restart.
         old_versions: Package -> its version before the upgrade.
+        dependents: The units that must run again once the servers do.
     """
 
     run_began_s: str
     has_chosen_services: bool
     old_versions: Mapping[str, str]
     new_versions: Mapping[str, str]
+    dependents: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -91,11 +93,10 @@ def restart_unit(
     return "" if seen.done else f"{seen.unit or unit} could not be restarted: {_cause(seen)}"
 
 
-def systemd_failure(action: str, units: Sequence[str], output: str) -> str:
-    """Return why the script's action ``reload`` or ``revive`` has failed; empty if it has not."""
+def reload_failure(output: str) -> str:
+    """Return why the script's action ``reload`` has failed; empty if it has not."""
     seen = parse_lines(Standing, output)
-    what = "The reload of systemd" if action == "reload" else f"The start of {' and '.join(units)}"
-    return "" if seen.done else f"{what} has failed: {_cause(seen).rstrip('.')}."
+    return "" if seen.done else f"The reload of systemd has failed: {_cause(seen).rstrip('.')}."
 
 
 def _cause(seen: Standing) -> str:

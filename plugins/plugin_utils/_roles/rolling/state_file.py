@@ -85,6 +85,7 @@ class Record:
         packages: Host -> the version of each package before the upgrade. ``installed`` has those after it.
         saving: Address of a node -> whether it could write to its ``dir`` and ``rewrite`` its file before its maintenance.
             Release 2.0.0 also noted ``appendonly`` and ``save`` here.
+        dependents: Host -> the units that its unfinished restart may have stopped together with its servers.
         before: What the servers on the hosts in ``in_hand`` could do before the first attempt at those hosts.
         refused_questions: The commands that a server has refused to the run, and of which the run has told.
         has_unsure_roles: Whether a node may have restarted as a second master without the run seeing it.
@@ -114,6 +115,7 @@ class Record:
     packages: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     installed: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     saving: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    dependents: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     before: Stock = field(default_factory=Stock)
     refused_questions: tuple[str, ...] = ()
     has_unsure_roles: bool = False

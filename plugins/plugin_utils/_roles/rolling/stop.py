@@ -13,7 +13,7 @@ from typing import Any
 from ..._common.results import Result
 from ..window import failure_of, hook_cause
 from .groups import RefusalError
-from .state_file import explain
+from .state_file import Record, explain
 from .turn import Turn
 from .waits import boot_advice
 
@@ -45,7 +45,7 @@ def record_stop(turn: Turn) -> dict[str, Any]:
     """
     stage, message = turn.progress.stage, ""
     try:
-        record = turn.record
+        record = turn.with_dependents(turn.record)
     except RefusalError as refusal:
         message = explain(refusal, turn.batch.state_path)
         return {"state": {}, "done": [], "left": [], "stage": "look", "msg": message}
@@ -59,7 +59,7 @@ def record_stop(turn: Turn) -> dict[str, Any]:
             f"Stopped at {', '.join(turn.batch.hosts)}, {STAGES[stage]}: {_cause(turn)}"
             f"Done: {', '.join(record.done) or 'none'}. Left: {', '.join(left) or 'none'}. "
             f"{'Rerun in the next window' if stage == 'late' else 'Fix the error and rerun'} to resume{'' if stage == 'done' else ' at this host'}."
-            f"{_left_behind(turn)}"
+            f"{_left_behind(turn)}{_stopped_units(record)}"
         )
     return {"state": record.as_result(), "done": list(record.done), "left": left, "stage": stage, "msg": message}
 
@@ -79,6 +79,11 @@ def _left_behind(turn: Turn) -> str:
     left = ["its cordon"] * (turn.progress.is_cordoned and turn.progress.stage != "takeover")
     left += [f"two lines with the node's role at the end of {file}" for file in turn.progress.lent]
     return f" The run has left {' and '.join(left)}, which resuming removes." if left else ""
+
+
+def _stopped_units(record: Record) -> str:
+    units = ", ".join(f"{unit} on {host}" for host, them in record.dependents.items() for unit in them)
+    return units and f" systemd may have stopped {units} too, which resuming starts."
 
 
 def hook_failure(failed: Result, stage: str, has_no_log: object) -> dict[str, Any]:

@@ -157,6 +157,11 @@ class Turn:
         self.seen = parse(Topology, self.run_module("topology_info", arguments))
         return self.seen
 
+    def with_dependents(self, record: Record) -> Record:
+        """Return the state with the units that a resumed run must start, as long as the servers are not back."""
+        told = {host: it.dependents for host, it in self.restarts.items() if it.dependents}
+        return replace(record, dependents={**record.dependents, **told}) if self.progress.down_since_s else record
+
     def note_run_ids(self) -> None:
         """Note from the topology that was last seen which processes must outlast the maintenance of the hosts."""
         if self.seen and (groups := self.groups(self.seen)):

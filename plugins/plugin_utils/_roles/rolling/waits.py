@@ -9,6 +9,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import time
+from dataclasses import replace
 
 from ....module_utils._wait.restart_loops import IS_LOOPING
 from ..._common.results import Result
@@ -65,6 +66,9 @@ def verify(turn: Turn) -> None:
 
     If the wait sees no progress for ``ASK_HOST_AFTER_S``, the role asks the hosts why, and ``verify_again`` goes on.
     """
+    if any(it.dependents for it in turn.restarts.values()):
+        # The wait may be interrupted.
+        turn.save(turn.with_dependents(turn.record))
     turn.show(boot_advice(turn))
     wait = _wait(turn, turn.options["timeout"], min(ASK_HOST_AFTER_S, turn.options["stall_timeout"]))
     is_late = wait.get("error") == "servers_stalled" and not wait.get(IS_LOOPING)
@@ -106,7 +110,7 @@ def _judge(turn: Turn, wait: Result) -> None:
     turn.note_failure("maintenance", watch.lost_masters(turn.progress.doubts.get("lost_masters", ())))
     unsettled = parse(TaskResult, wait).failure(final_key="settled")
     turn.stop_if("wait", unsettled and " ".join([unsettled, *boot_advice(turn)]))
-    turn.progress.down_since_s = 0.0
+    turn.progress.down_since_s, turn.record = 0.0, replace(turn.record, dependents={})
     if turn.options["postcheck"]:
         health = turn.check_health(turn.plan.touched, "after")
         # The user's last tasks may still make the Sentinels forget an old id.

@@ -36,6 +36,7 @@ class Host(own_host.OwnHostAction):
         )
         self.variables = {"inventory_hostname": NODE, "ansible_facts": {"pkg_mgr": manager}, "__rolling_host": planned}
         self.variables |= {"__rolling_servers": {"servers": planned["servers"]}, "__rolling_old_versions": {}}
+        self.variables["__rolling_old_dependents"] = []
         self.description = {
             "guard": {"options": {"maintenance_tasks": maintenance, "timeout": 60, "stall_timeout": 60}}
         }
@@ -72,7 +73,7 @@ class Host(own_host.OwnHostAction):
         (
             [host(f"{ON_HOST}\nowner store", facts="main store 498\ndependent store app\n")["lines"]],
             PID_1,
-            ["stop docker/a 500", "start store 498", "revive app"],
+            ["stop docker/a 500", "start store 498", "restart app none"],
         ),
         ([host()["lines"]], {"server": {"pid": 0, "unit": "docker/a"}}, ["start docker/a"]),
     ],
@@ -88,11 +89,17 @@ def test_container_whose_server_cannot_be_stopped_is_not_started():
     assert (action.restart()["msg"], len(action.sent)) == ("the container a could not be restarted: not permitted", 1)
 
 
-def test_quadlet_that_does_not_start_names_the_units_that_stop_with_it():
-    look = host(f"{ON_HOST}\nowner store", facts="main store 498\ndependent store app\n")["lines"]
-    action = Host("restart", look, own=PID_1, results={"start": "failed no such image"})
-    assert action.restart()["msg"].endswith("may have stopped too. Once it runs again, run: systemctl start app")
-    assert "revive app" not in action.sent
+def test_failed_restart_tells_of_the_running_dependents_and_the_resumed_one_starts_them():
+    action = Host("restart", STORE + "dependent store app\n", results={"restart": "failed no"})
+    assert (action.restart()["dependents"], action.sent) == (("app",), ["restart store 11"])
+    resumed = Host("restart", STORE)
+    resumed.variables["__rolling_old_dependents"] = ["app"]
+    assert ("failed" in resumed.restart(), resumed.sent) == (False, ["restart store 11", "restart app none"])
+
+
+def test_dependent_that_only_runs_a_job_is_not_started():
+    action = Host("restart", STORE + "dependent store job\noneshot job\n")
+    assert (action.restart()["dependents"], action.sent) == ((), ["restart store 11"])
 
 
 @pytest.mark.parametrize("step", ["upgrade", "restart"])
