@@ -29,6 +29,11 @@ class ActionModule(PollingAction):
             self._task.args["_watch"] = {**watch, "run": rolling_lock.run_name()}
         return super().run_module(name, task_vars)
 
+    def pause_s(self, waited_s: float) -> float:
+        """Servers that a rolling maintenance has just restarted are usually back within seconds, so it asks sooner."""
+        interval_s = super().pause_s(waited_s)
+        return min(interval_s, waited_s / 4) if self._task.args.get("_watch") else interval_s
+
     def is_end(self, seen: Mapping[str, Any], first: bool) -> bool:
         """Starting the watcher of a rolling maintenance takes one run of the module."""
         return "watcher_file" in seen or super().is_end(seen, first)

@@ -80,9 +80,17 @@ def examine_all(pool: ConnectionPool, thresholds: Thresholds) -> dict[str, Exami
 
 
 def check_many(
-    pool: ConnectionPool, thresholds: Thresholds, master_names: Sequence[str], phase: str, patience_s: float
+    pool: ConnectionPool,
+    thresholds: Thresholds,
+    master_names: Sequence[str],
+    phase: str,
+    patience_s: float,
+    with_probes: bool = True,
 ) -> list[dict[str, Any]]:
-    """Return for each master what a rolling maintenance reads from the result of ``health_check``."""
+    """Return for each master what a rolling maintenance reads from the result of ``health_check``.
+
+    The comparison of a replica with its master needs no live tests, which take a quarter of a second at least.
+    """
     probe = PROBED_COMMANDS if phase == BEFORE else {}
 
     def check(own: ConnectionPool, snapshot: Snapshot) -> dict[str, Any]:
@@ -90,7 +98,8 @@ def check_many(
             for attempt, _waited_s in enumerate(polling_loop(Clock(), RETRY_AFTER_S, patience_s)):
                 snapshot = take_snapshot(own, snapshot.master_name, probe) if attempt else snapshot
                 require_master(snapshot)
-                context = probed_context(own, snapshot, Clock(), phase, thresholds)
+                context = CheckContext(snapshot, thresholds=thresholds)
+                context = probed_context(own, snapshot, Clock(), phase, thresholds) if with_probes else context
                 checks = examine(context, phase)
                 if not may_recover(checks):
                     break

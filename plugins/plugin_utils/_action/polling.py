@@ -51,7 +51,7 @@ class PollingAction(ModuleAction):
         shown: list[str] = []
         kept: dict[str, Any] = {}
         environment = self._task.environment or []
-        for _waited_s in polling_loop(Clock(), lambda _s: self._seconds("poll_interval")):
+        for _waited_s in polling_loop(Clock(), self.pause_s):
             seen = self.run_module(self.module_name, task_vars)
             # A later poll does not undo what an earlier one has changed or seen.
             kept.update({"changed": True} if seen.get("changed") else {})
@@ -76,6 +76,11 @@ class PollingAction(ModuleAction):
         whole.pop(ATTEMPTS, None)
         whole.pop(RUN_IDS, None)
         return without_steps(whole) if boolean(self._task.args.get("brief", False), strict=False) else whole
+
+    def pause_s(self, waited_s: float) -> float:
+        """Return how long to sleep before the next poll."""
+        del waited_s
+        return self._seconds("poll_interval")
 
     def is_end(self, seen: Mapping[str, Any], first: bool) -> bool:
         """Return whether a poll has failed in a way that a further poll cannot fix.

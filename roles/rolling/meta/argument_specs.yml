@@ -102,7 +102,7 @@ argument_specs:
         default: 300.0
       rolling_poll_interval:
         description:
-          - Polling interval in seconds.
+          - Longest polling interval in seconds. Right after a restart, the run asks more often.
         type: float
         default: 2.0
       rolling_postcheck:

@@ -81,6 +81,7 @@ __rolling_batch:
   servers: "{{ ansible_play_batch | map('extract', __rolling_plan.servers) | flatten | map(attribute='address') | list }}"
   edits: "{{ __rolling_plan.edits }}"
   disabled: "{{ __rolling_plan.disabled }}"
+  sound: "{{ __rolling_plan.sound }}"
 # Before ansible-core 2.19, an import in that file evaluates this again without the host's variables, hence the default.
 __rolling_maintenance_file: >-
   {{ __rolling_hooks.files.maintenance_tasks if __rolling_options.maintenance_tasks | default('') in ['restart', 'reboot', 'upgrade']

@@ -79,7 +79,7 @@ def check_takeover(turn: Turn) -> None:
     batch, record = turn.batch, turn.record
     changes = changes_between(record.before, now, _master_of(turn))
     _stop_for_losses(turn, changes)
-    health = turn.check_health(turn.plan.touched, "before", patience_s=0)
+    health = turn.check_health(turn.plan.touched, "before", patience_s=0, with_probes=False)
     blockers = read_blockers(health, batch.waivers)
     blockers += [without_priority(node) for node, it in changes.items() if it.lost("priority")]
     groups = batch.groups({it.item: it.snapshot for it in health}, record)

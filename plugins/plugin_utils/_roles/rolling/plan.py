@@ -15,6 +15,7 @@ from typing import Any
 from ....module_utils._input import addresses
 from ....module_utils._input.times import time_s
 from ....module_utils._model.abridged import abridged
+from ....module_utils._model.deliberate import MAY_BE_DELIBERATE
 from ....module_utils._model.wording import NODE, PLURALS, counted, without_servers
 from ..._common.host_match import LookUp, host_part, no_dns
 from ..._common.results import OF_A_SWITCHOVER, Result
@@ -189,6 +190,7 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
     return {
         **nothing,
         "notes": [*doubts, *outsiders],
+        "sound": [it.item for it in inputs.health if _is_sound(it)],
         "disabled": {host: disabled_units(look) for host, look in inputs.looks.items()},
         "edits": {**edits, "mounts": {address: asdict(mount) for address, mount in mounts.items()}},
         "interrupted": order[0] if order and (record.pending or edits["are_copied"]) else [],
@@ -209,6 +211,11 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         "sentinels": sentinels,
         "resolved": {host: list(addresses) for host, addresses in resolved.items()},
     }
+
+
+def _is_sound(health: Health) -> bool:
+    findings = (*health.problems, *health.of_status("warning"))
+    return bool(health.checks) and all(it.name in MAY_BE_DELIBERATE for it in findings)
 
 
 def _refusal(obstacles: Sequence[str]) -> str:

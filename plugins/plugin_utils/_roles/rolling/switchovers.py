@@ -65,7 +65,7 @@ def drain(turn: Turn) -> None:
     """
     plan, hosts = turn.plan, turn.batch.hosts
     # Stopped servers can be neither cordoned nor drained again.
-    is_drained = plan.is_down or not plan.touched
+    is_drained = plan.is_down or not plan.touched or _has_nothing_to_drain(turn)
     # A later run finishes the pending switchovers if this one is interrupted.
     turn.save(replace(turn.record, in_hand=hosts, servers=plan.servers, is_drained=is_drained, pending=plan.moves))
     if not is_drained:
@@ -92,6 +92,17 @@ def with_shown_move(turn: Turn, row: Result) -> dict[str, Any]:
     """Note the result of a switchover while its drain is still running, and return the state that includes it."""
     turn.shown_moves += [move for move in [read_move(row)] if move.outcome == "switched"]
     return _with_moves(turn, turn.shown_moves).as_result()
+
+
+def _has_nothing_to_drain(turn: Turn) -> bool:
+    """Return whether a drain would only repeat what ``check`` has seen a moment ago, and save no role.
+
+    If Sentinel promotes a node on the hosts meanwhile, the start of the watcher stops the run.
+    """
+    plan, batch = turn.plan, turn.batch
+    has_work = plan.moves or turn.options["cordon"] or turn.options["before_tasks"] or turn.progress.is_resumed
+    has_roles = set(batch.hosts) <= set(batch.edits.hosts)
+    return not has_work and has_roles and plan.avoid == plan.leave and set(plan.touched) <= set(batch.sound)
 
 
 def _make_plan(turn: Turn, topology: Topology, prechecks: Sequence[Health] = ()) -> None:

@@ -517,7 +517,7 @@ class Visit:
         self.calls, self.arguments, self.written, self.lines, self.stopped = [], {}, [], [], {"stage": "", "msg": ""}
         limits = dict.fromkeys(("max_parallel", "max_lag_bytes", "timeout", "stall_timeout"), 5) | {"poll_interval": 0}
         options = {**limits, "rewrite_config": True, "cordon": True, "postcheck": True, "min_sentinels": 2, **options}
-        options = {"after_tasks": "", **options}
+        options = {"before_tasks": "", "after_tasks": "", **options}
         progress = Progress(parse(Batch, self.seen), self.seen["state"])
         effects = (self.module, self.store, self.lines.extend, lambda: LATER)
         restarts = {host: Restart("1", True, {}, {}) for host in must_restart}
