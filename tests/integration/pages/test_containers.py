@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
+import json
 import re
+import shutil
 from collections.abc import Iterator
 
 import pytest
@@ -118,6 +120,24 @@ def test_rolling_restart_of_the_guide_restarts_each_container_of_the_compose_exa
     with host.losing_no_write():
         assert "Every host is done" in host.type(f"{rolling} -e ansible_become=false")
     assert (len(start_times()), before & start_times()) == (6, set())
+
+
+def test_recipe_for_a_new_image_recreates_one_pair_of_containers_at_a_time(host: ComposeHost) -> None:
+    (rolling,) = (it for it in commands_of(GUIDE) if "rolling_maintenance" in it)
+    save_files(GUIDE, host)
+    services = {f"{kind}-{it}": {"image": "lab:${REDIS_TAG}"} for kind in ("redis", "sentinel") for it in (1, 2, 3)}
+    (host.folder / "compose.override.yml").write_text(json.dumps({"services": services}))
+    recipe = (host.folder / "image.yml").read_text().replace("/srv/redis", str(host.folder))
+    program = "docker-compose " if shutil.which("docker-compose") else "docker compose "
+    (host.folder / "image.yml").write_text(recipe.replace("docker compose ", program))
+    host.type(
+        "docker tag $REDIS_IMAGE lab:1; docker tag $REDIS_IMAGE lab:2; echo REDIS_TAG=1 >.env; docker compose up -d"
+    )
+    host.wait_ready()
+    with host.losing_no_write():
+        output = host.type(f"{rolling.replace('=restart', '=image.yml')} -e redis_tag=2 -e ansible_become=false")
+    assert ("6 servers on" in output, "the turn of another host" in output) == (True, False), output
+    assert host.type("docker inspect -f '{{.Config.Image}}' $(docker compose ps -q)").split() == ["lab:2"] * 6
 
 
 def test_container_guide_command_works_with_kubernetes_pod_hostnames(workspace: Workspace) -> None:
