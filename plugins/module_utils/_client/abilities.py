@@ -162,14 +162,13 @@ def _logins(
         is_open = ours is None and name != "default"
         return is_open or not others or any(ours == it or (ours and it and ours & it) for it in others)
 
-    def may_use(name: str) -> bool:
+    def dry_runs(name: str) -> list[Any]:
         questions = [("ACL", "DRYRUN", name, "SENTINEL", *it) for it in _USES_OF_A_SENTINEL]
-        replies = pool.sentinel(address).query_many(list(questions), keep_errors=True)
-        # Redis 6.2 has no ACL DRYRUN.
-        return any(it == "OK" or isinstance(it, ReplyError) for it in replies)
+        return pool.sentinel(address).query_many(list(questions), keep_errors=True)
 
-    return {
-        "sentinel_users": sorted(users),
-        "sentinel_passwords": sorted(filter(shares_a_password, users)),
-        "sentinel_rights": sorted(filter(may_use, users)),
-    }
+    found = {"sentinel_users": sorted(users), "sentinel_passwords": sorted(filter(shares_a_password, users))}
+    replies = {name: dry_runs(name) for name in users}
+    # Redis 6.2 has no ACL DRYRUN.
+    if not any(isinstance(it, ReplyError) for them in replies.values() for it in them):
+        found["sentinel_rights"] = sorted(name for name, them in replies.items() if "OK" in them)
+    return found

@@ -123,6 +123,9 @@ def test_new_major_version_loses_nothing(old, new):
     with Deployment(old, replicas=1, down_after_ms=30_000) as deployment:
         servers = (*deployment.replicas(), deployment.sentinels[0])
         deployment.master().command("SET", "key", "1")
+        if old != "redis-6.0":
+            servers[1].command("ACL", "SETUSER", "monitor", "on", ">secret", "+info")
+            servers[1].command("SENTINEL", "FLUSHCONFIG")
         before = stock(deployment, *servers)
         for it in servers:
             it.restart(find_server(new))

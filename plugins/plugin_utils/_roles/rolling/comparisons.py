@@ -127,8 +127,8 @@ def _tell_of_refusals(turn: Turn, now: Stock) -> list[str]:
 def _stop_for_losses(turn: Turn, changes: Mapping[str, Change]) -> None:
     nodes, waivers = _master_of(turn), turn.batch.waivers
     failure = " ".join(losses(changes, waivers))
-    # A cordon does nothing for a Sentinel.
-    if losses({server: it for server, it in changes.items() if server in nodes}, waivers):
+    # A cordon does nothing for a Sentinel, but one that is there must be told.
+    if turn.options["cordon"] or losses({server: it for server, it in changes.items() if server in nodes}, waivers):
         _stop_if_harmed(turn, failure)
     turn.stop_if("takeover", failure)
 

@@ -25,7 +25,7 @@ from ..checks import CURED_BY_A_MOVE
 from ..pending_edits import Answer
 from ..task_files import READY_MADE
 from .blocked_replicas import Repair, hidden_losses, plan_repairs, read_blockers, reopen_hosts
-from .edits import calls, checksums, find_mounts, left_out, survey, unsaved_role_warnings, with_mounts
+from .edits import Mount, calls, checksums, find_mounts, left_out, survey, unsaved_role_warnings, with_mounts
 from .groups import MasterGroup, RefusalError, Sentinel, cordoned_hosts, read_groups, with_stopped_sentinels
 from .inventory import (
     hosts_found_indirectly,
@@ -146,7 +146,9 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
     fellows = [host for host in _rewritten_hosts(groups, record) if host in (inputs.selected or inputs.hosts)]
     visited = list(dict.fromkeys([*wanted, *fellows]))
     nothing |= {"hosts": visited, "servers": _servers(groups, visited, record)}
-    mounts = find_mounts(inputs.looks.values())
+    down = {node.address for group in groups for node in group.nodes if not node.process.pid}
+    mounts = {address: parse(Mount, it) for address, it in record.mounts.items() if address in down}
+    mounts |= find_mounts(inputs.looks.values())
     groups = with_mounts(groups, mounts)
     nodes = [node for group in groups for node in group.nodes]
     nothing["calls"] = calls("look", nodes, visited)
@@ -172,6 +174,7 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
     record = replace(
         with_looks(record, inputs.looks),
         is_open=True,
+        mounts={address: asdict(mount) for address, mount in mounts.items()},
         # What an interrupted run's watcher has seen is not known.
         has_unsure_roles=record.has_unsure_roles or record.is_drained,
         saving=seen_by_plan(record.saving, seen_from_hosts(nodes, answers), _begun(groups, record)),
@@ -192,7 +195,7 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         "notes": [*doubts, *outsiders],
         "sound": [it.item for it in inputs.health if _is_sound(it)],
         "disabled": {host: disabled_units(look) for host, look in inputs.looks.items()},
-        "edits": {**edits, "mounts": {address: asdict(mount) for address, mount in mounts.items()}},
+        "edits": {**edits, "mounts": record.mounts},
         "interrupted": order[0] if order and (record.pending or edits["are_copied"]) else [],
         "batches": order,
         "order": in_turn,

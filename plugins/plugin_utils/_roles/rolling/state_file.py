@@ -85,6 +85,7 @@ class Record:
         packages: Host -> the version of each package before the upgrade. ``installed`` has those after it.
         saving: Address of a node -> whether it could write to its ``dir`` and ``rewrite`` its file before its maintenance.
             Release 2.0.0 also noted ``appendonly`` and ``save`` here.
+        mounts: Address of a node in a container -> the fields of its ``Mount``, which a stopped container does not show.
         dependents: Host -> the units that its unfinished restart may have stopped together with its servers.
         before: What the servers on the hosts in ``in_hand`` could do before the first attempt at those hosts.
         refused_questions: The commands that a server has refused to the run, and of which the run has told.
@@ -115,6 +116,7 @@ class Record:
     packages: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     installed: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     saving: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    mounts: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     dependents: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     before: Stock = field(default_factory=Stock)
     refused_questions: tuple[str, ...] = ()

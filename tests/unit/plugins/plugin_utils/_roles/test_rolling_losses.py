@@ -195,3 +195,11 @@ def test_only_the_master_after_the_drain_must_not_restart(restarted, stops):
     given = at(["redis-2"], topology_info=answers, state=planned(), drain={"masters": []})
     done = Visit(given, ("check", "drain", "wait_for_aof", "prove", "release"), cordon=False)
     assert done.stopped["stage"] == "maintenance" * stops
+
+
+@pytest.mark.parametrize(("pid", "is_kept"), [(None, True), (7, False)])
+def test_resumed_run_remembers_the_mounted_file_of_a_container_that_is_down(pid, is_kept):
+    mounts, masters = {NODE: {"file": "/srv/redis.conf", "in_container": f"docker/node {FILE}"}}, with_files()
+    masters["shop"]["nodes"][1]["process_id"] = pid
+    stored = {**planned(), "in_hand": ["redis-2"], "mounts": mounts}
+    assert plan(asked(masters, state=stored))["edits"]["mounts"] == (mounts if is_kept else {})
