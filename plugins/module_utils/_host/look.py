@@ -92,8 +92,8 @@ class _Survey:
         dependents = self.units.dependents(name)
         if dependents:
             self.map("dependent", name, dependents)
-        for it in dependents:
-            self.list("oneshot", it, self.units[it + ".service"].get("Type") == "oneshot")
+        for other in dependents:
+            self.list("oneshot", other, self.units[other + ".service"].get("Type") == "oneshot")
         main = unit.get("MainPID", "0")
         if main != "0":
             self.map("main", name, main)
