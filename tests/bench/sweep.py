@@ -10,6 +10,7 @@ The seed of a trial is the second at which its module starts. In a control, none
 from __future__ import annotations
 
 import argparse
+import importlib
 import itertools
 import json
 import sys
@@ -23,7 +24,7 @@ from bench.campaign import add_options, in_parallel
 from bench.demoted_master import LightWriter, demote, lasting_master
 from lab import Deployment, LabError
 from lab.checkout import CHECKOUT
-from lab.runners.modules import run_module
+from lab.runners.modules import MODULES, run_module
 
 SERVERS = ("redis-6.2", "redis-7.0", "valkey-9.1")
 CASES = ("itself:failover", "replica:failover", "itself:recover", "replica:drain")
@@ -104,6 +105,9 @@ def main() -> int:
     parser.add_argument("--down-after", nargs="+", type=int, default=(2000, 30_000), help="in ms (%(default)s)")
     options = parser.parse_args()
     options.out.mkdir(parents=True, exist_ok=True)
+    # A worker that had to load a module would start its first run seconds late.
+    for case in options.cases:
+        importlib.import_module(f"{MODULES}.{case.split(':')[1]}")
     done = []
     with (options.out / "verdicts.jsonl").open("w") as file:
         for trial in in_parallel(play, _trials(options), options.jobs):
