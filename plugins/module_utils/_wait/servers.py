@@ -20,6 +20,7 @@ from .._model.address import Address
 from .._model.condition import Condition
 from .._model.errors import ErrorKind, LinkError
 from .._model.replies import MasterEntry, PeerEntry
+from .._model.restart_loops import IS_LOOPING, RUN_IDS, RestartLoops
 from .._model.snapshot import SentinelView, Snapshot, once_per_snapshot
 from .._state.access import STALLED_SENTINEL
 from .._state.next_commands import how_to_repoint
@@ -28,7 +29,6 @@ from .._state.node_state import CALLED_DOWN, node_state
 from .._state.node_state import SILENT as SILENT_NODE
 from .deadline import Deadline, Verdict, wait_failure_result
 from .replicas import ACCESS_REMEDY, MONITOR_REMEDY, unsettled_master
-from .restart_loops import IS_LOOPING, RUN_IDS, RestartLoops
 
 ERRORS: dict[str, str] = {Verdict.STALLED: "servers_stalled", Verdict.TIMED_OUT: "servers_timeout"}
 

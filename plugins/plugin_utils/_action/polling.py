@@ -18,8 +18,8 @@ from ...module_utils._ansible.answers import without_steps
 from ...module_utils._client.clock import Clock
 from ...module_utils._client.logins import UNLINKED_VARIABLE
 from ...module_utils._client.polling import polling_loop
+from ...module_utils._model.restart_loops import RUN_IDS
 from ...module_utils._wait.deadline import ATTEMPTS, Deadline, Verdict
-from ...module_utils._wait.restart_loops import RUN_IDS
 from .installed import ModuleAction
 from .terminal import Terminal
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 import time
 from dataclasses import replace
 
-from ....module_utils._wait.restart_loops import IS_LOOPING
+from ....module_utils._model.restart_loops import IS_LOOPING
 from ..._common.results import Result
 from ..._records.health import Topology
 from ..._records.parser import parse

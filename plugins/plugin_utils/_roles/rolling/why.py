@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ....module_utils._input.inventory_names import is_address
-from ....module_utils._wait.restart_loops import ENDED_STARTS
+from ....module_utils._model.restart_loops import ENDED_STARTS
 from ..._common.host_match import host_part
 from ..._common.text import clean, inert
 from ..._records.parser import parse

@@ -6,8 +6,8 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.restart_loops import IS_LOOPING, RUN_IDS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.deadline import Verdict
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.restart_loops import IS_LOOPING, RUN_IDS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.servers import ServersWait
 
 
