@@ -59,6 +59,8 @@ class Restart:
     def is_wrong(self) -> bool:
         """Whether a write is lost, something is left behind, or the run has stopped or gone on for no reason."""
         expected = {NO_THIRD: ["demoted"], FIXED: ["refused"], WAIVED: ["held" if self.kept else "demoted"]}
+        # Redis 6.0 does not count refused writes, so the run may not see a client that connects for each.
+        expected[FIXED] += expected[WAIVED] * (self.server == "redis-6.0")
         return bool(self.lost or self.leftovers) or self.outcome not in expected[self.clients]
 
 
