@@ -13,14 +13,14 @@
     line: replicaof {{ present_master }}
   diff: false
 
-# The node may need a fixed package to start.
-- name: Upgrade the packages
-  ansible.builtin.include_tasks:
-    file: packages/{{ redis_os_family }}.yml
-    apply:
-      throttle: 1 # An upgrade may restart the host's Sentinel.
-  vars:
-    install_upgrades: true
+# The node may need a fixed package to start. The rolling upgrade then restarts a Sentinel that runs the old program.
+- name: Upgrade the node's package
+  ansible.builtin.package:
+    name: "{{ service_names.node }}"
+    state: latest # noqa: package-latest - this is an upgrade
+    update_cache: true
+  environment:
+    SYSTEMD_OFFLINE: "1" # Keeps the package from restarting its services.
 
 - name: Start the node
   ansible.builtin.import_tasks: restart_node.yml

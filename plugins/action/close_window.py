@@ -275,13 +275,21 @@ class ActionModule(WindowAction):
         ]
         earlier = [(move, left.author, files) for moves, left in found for move in moves]
         recorded = [move for move in verdict.window.recorded if move.id]
-        failure = self.add_to_history([*earlier, *((move, self.author, files) for move in (*recorded, *own))])
+        entries = [*earlier, *((move, self.author, files) for move in (*recorded, *own))]
+        failure = self.add_to_history(entries, self._stop_keys(verdict) if verdict.window.failure else {})
         if not failure:
             # A pending record that cannot be removed is harmless, because the history never adds an id twice.
             with contextlib.suppress(OSError):
                 for left in (*(left for _moves, left in found), *self._unresolved_moves(verdict)):
                     pending.store(self.history, left)
         return failure
+
+    def _stop_keys(self, verdict: Verdict) -> dict[str, Any]:
+        stop = self.description.get("artifact") or {}
+        otherwise = "failback" if self.description.get("stores_state") else "plan" * (verdict.outcome == "refused")
+        stage = stop.get("stage") or otherwise
+        cause = printable(verdict.window.failure)
+        return history.stop_keys(stop.get("stopped_at") or (), stage, cause, self._resume_command(verdict))
 
     def _unresolved_moves(self, verdict: Verdict) -> list[pending.Pending]:
         """Return the switchovers of this run whose outcome is unknown.
@@ -317,13 +325,17 @@ class ActionModule(WindowAction):
             return [*self.description.get("checks", ()), *failover_lines(switchover, name, headline, is_brief)]
         return verdict_lines(verdict, with_masters=not self.description.get("has_shown_masters"))
 
-    def _resume_command(self, verdict: Verdict, deadlines: Sequence[str]) -> str:
+    @property
+    def _expired_deadlines(self) -> tuple[str, ...]:
+        return ("not_after", f"{self.author.role}_not_after") if self.description.get("is_late") else ()
+
+    def _resume_command(self, verdict: Verdict) -> str:
         """Return the command that resumes a rolling maintenance or a run that lost its delegate; otherwise "".
 
-        ``deadlines`` names the expired variables to omit. A drill is never resumed.
+        It omits a deadline that has passed. A drill is never resumed.
         """
         if self.description.get("can_resume"):
-            return self.command(lambda run: resume(run, deadlines))
+            return self.command(lambda run: resume(run, self._expired_deadlines))
         if not (verdict.window.failure and failed_delegates()) or self.author.role == "drill":
             return ""
         is_guarded = any(self.options.get(name) for name in ("target", "avoid", "expected_master"))
@@ -331,8 +343,7 @@ class ActionModule(WindowAction):
         return self.command(lambda run: resume(run, (), expected) if run.has_one_deployment else "")
 
     def _footer_lines(self, verdict: Verdict, note: str, reports: Sequence[str]) -> list[str]:
-        deadlines = ("not_after", f"{self.author.role}_not_after") if self.description.get("is_late") else ()
-        again = self._resume_command(verdict, deadlines)
+        again = self._resume_command(verdict)
         back = self.failback_line(verdict.moves_to_fail_back, self._fails_back_one_master(verdict), verdict.failback)
         facts = [
             ("outcome", failed_outcome(verdict, self.description)),
@@ -340,8 +351,8 @@ class ActionModule(WindowAction):
             ("note", self._relaunch_note),
             ("failback", back),
             ("resume", again),
-            ("note", again and deadlines and "Add not_after for the next window."),
-            ("note", (verdict.failback or again) and self.withheld_note),
+            ("note", again and self._expired_deadlines and "Add not_after for the next window."),
+            ("note", (verdict.failback or again) and self.withheld_note(bool(again))),
             *(("report", place) for place in reports),
         ]
         return [labelled(label, str(text)) for label, text in facts if text]

@@ -58,7 +58,7 @@ KEYS = {
     "rolling/main __rolling_seen_at_the_end": INPUT_KEYS["rolling_give_back"],
     "rolling/main __rolling_batch": Batch.__annotations__,
     "rolling/main __rolling_servers": ["servers", "unmatched_pids"],
-    "rolling/main __rolling_start": ["name", "planner", "options", "began_s"],
+    "rolling/main __rolling_start": ["name", "planner", "options", "began_s", "is_dry_run", "is_maintained", "digest"],
     "rolling/main __rolling_edit_names": re.findall(r"__rolling_action: (\w+)", ROLLING_TASKS),
     "rolling/main _health": ["master_names", "phase", "patience_s"],
     "recover/main __recover_run.plan": ["planned"],

@@ -16,6 +16,7 @@ SCENARIO = ROOT / "molecule/rolling_maintenance"
 
 def test_upgrade_guide_and_molecule_scenario_run_same_playbooks() -> None:
     section = (ROOT / "docs/guides/rolling-maintenance.md").read_text().split("## Upgrade the servers", 1)[1]
+    section = section.split("### A new major version")[1]
     plays = yaml.safe_load((SCENARIO / "converge.yml").read_text())
     (upgrade,) = (play for play in plays if play["name"] == "Upgrade every server of each host")
     rolled = yaml.safe_load((SCENARIO / "tasks/roll.yml").read_text())[0]["vars"]["playbook"]

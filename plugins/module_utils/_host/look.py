@@ -36,6 +36,12 @@ class _Survey:
     def map(self, fact: str, name: str, value: object) -> None:
         self.facts.setdefault(fact, {})[name] = value
 
+    def programs(self) -> None:
+        """Note which servers run deleted code. Only root may see that."""
+        for pid in self.processes.servers:
+            maps = self.machine.read(f"/proc/{pid}/maps")
+            self.list("stale" if re.search(r" r-xp .* /.* \(deleted\)\n", maps) else "current", pid, maps)
+
     def server(self, pid: str) -> None:
         process = self.processes.servers[pid]
         name, has_systemd = process.unit, "/init.scope\n" in self.machine.read("/proc/1/cgroup")
@@ -99,9 +105,7 @@ class _Survey:
             self.map("main", name, main)
         if main in self.processes.servers:
             self.list("server", name)
-            self.list(
-                "outdated", name, re.search(r" r-xp .* /.* \(deleted\)\n", self.machine.read(f"/proc/{main}/maps"))
-            )
+            self.list("outdated", name, main in self.facts.get("stale", ()))
             # With a policy, the host's owner decides what an upgrade restarts.
             has_policy = self.machine.may("/usr/sbin/policy-rc.d")
             self.list("replaced", name, self.machine.link(f"/proc/{main}/exe").endswith(_DELETED) and not has_policy)
@@ -147,6 +151,7 @@ def look(
     # If a server runs in a container, the PID that it reports may be another process on the host.
     on_host = [pid for pid in pids if pid in servers and not servers[pid].is_in_container]
     survey.units.load(name for name in (*(servers[pid].unit for pid in on_host), *services) if name and "/" not in name)
+    survey.programs()
     for pid in on_host:
         survey.server(pid)
     for name in services:

@@ -314,6 +314,11 @@ def _read_command_line(loader: Any, connection: Result, own: Collection[str]) ->
         in_files=frozenset(in_files),
         inline=kept,
         withheld=(*(name for name in inline if name not in kept), *free_text),
+        of_tasks=tuple(
+            name
+            for name, value in inline.items()
+            if not name.startswith("ansible_") and _is_free_of_secrets(name, value, passwords)
+        ),
     )
 
 

@@ -14,14 +14,19 @@ from __future__ import annotations
 import atexit
 import contextlib
 import hashlib
-from collections.abc import Sequence
+import json
+import time
+from collections.abc import Mapping, Sequence
 from pathlib import Path
+from typing import Any
 
 from ansible import constants
 from ansible.utils.display import Display
 
+from ...module_utils._input.times import in_utc
 from .._common.display import show
 from .._common.files import replace_file
+from .._roles import history_file
 
 _PREFIX = "redis_ha_last_words_"
 
@@ -40,10 +45,17 @@ def leave(key: Sequence[str], text: str) -> None:
         withdraw(key)
 
 
+def leave_record(key: Sequence[str], history: str, record: Mapping[str, Any]) -> None:
+    """Have ``record`` appended to the history file at the end, with the time of then."""
+    with contextlib.suppress(OSError):
+        replace_file(_path(key).with_suffix(".json"), json.dumps([history, record]), 0o600)
+
+
 def withdraw(key: Sequence[str]) -> None:
     """Take back what was left under this ``key``, if anything."""
-    with contextlib.suppress(OSError):
-        _path(key).unlink()
+    for path in (_path(key), _path(key).with_suffix(".json")):
+        with contextlib.suppress(OSError):
+            path.unlink()
 
 
 # Ansible loads an action plugin in its main process before it forks for the task, and the forks run no exit handlers.
@@ -52,3 +64,7 @@ def withdraw(key: Sequence[str]) -> None:
 def _print_what_is_left() -> None:
     for path in sorted(Path(constants.DEFAULT_LOCAL_TMP).glob(f"{_PREFIX}{'?' * 64}")):
         show(Display(), path.read_text(encoding="utf-8"))
+    for path in Path(constants.DEFAULT_LOCAL_TMP).glob(f"{_PREFIX}*.json"):
+        history, record = json.loads(path.read_text(encoding="utf-8"))
+        with contextlib.suppress(OSError):
+            history_file.append(history, [{**record, "ended_at": in_utc(time.time())}])

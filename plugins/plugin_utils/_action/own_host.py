@@ -47,6 +47,7 @@ from .._roles.rolling.look import (
 from .._roles.rolling.readiness import no_package_message
 from .._roles.rolling.restart import Restart, reload_failure, restart_unit
 from .._roles.window import failure_of
+from .task_variables import digest, task_variables
 from .window import WindowAction
 
 _ASK_HOST = "redis_ha.sentinel.ask_host"
@@ -71,6 +72,8 @@ class OwnHostAction(WindowAction):
         """Return the fields of a ``Look``: what the host's variables say, and what the host has."""
         settings = self._settings()
         answer = self._ask_host(settings, parse(Look, {}))
+        if self.start["is_maintained"]:
+            answer |= self._look_first(settings, parse(Look, {**settings, **answer}))
         # The role needs these two to reach the host's redis.conf from the play of another host.
         login = {"address": self._play_context.remote_addr}
         login |= {"has_tty": answer["facts"]["tty"]} if answer["has_answered"] else {}
@@ -82,6 +85,26 @@ class OwnHostAction(WindowAction):
             "is_job": bool(self.awx_variable("job_id")),
         }
 
+    def _look_first(self, settings: Mapping[str, Any], look: Look) -> dict[str, Any]:
+        """Return the fields of a ``Look`` that tell whether the host is as the run is to leave it."""
+        if look.maintenance not in ("", *task_files.READY_MADE):
+            given = task_variables(self._own, settings["task_file"])
+            return {"digest": digest(given, self.start["digest"])}
+        # The user's first tasks may add a repository, or lift a hold. Without a checksum, the list is not known yet.
+        is_ready = look.has_answered and look.checksum and not (look.has_before_tasks or self.start["is_dry_run"])
+        if look.maintenance != "upgrade" or not is_ready or packages.servers_without_package(look):
+            return {}
+        subset = {"gather_subset": ["!all", "!min", "pkg_mgr"]}
+        facts = self._execute_module("ansible.legacy.setup", subset, task_vars=self.variables)
+        manager = facts.get("ansible_facts", {}).get("ansible_pkg_mgr")
+        self.variables = {**self.variables, "ansible_facts": {**self.variables["ansible_facts"], "pkg_mgr": manager}}
+        tried = facts if facts.get("failed") else self._upgrade(look, is_trial=True)
+        if tried.get("failed"):
+            return {"has_asked_packages": True, "upgrade_failure": self.mask(failure_of(tried))}
+        # The new lists have the versions that the plan names.
+        again = self._ask_host(settings, look) if tried["changed"] else {}
+        return {**again, "has_asked_packages": True, "has_updates": None if tried["is_unsure"] else tried["changed"]}
+
     def upgrade(self) -> dict[str, Any]:
         """Install the new versions. Return the fields of the ``Look`` before that."""
         seen = self._look_again()
@@ -90,34 +113,37 @@ class OwnHostAction(WindowAction):
             return failure
         if unowned := packages.servers_without_package(look):
             return {"failed": True, "msg": no_package_message(look, unowned)}
-        if (refreshed := self._refresh_lists()).get("failed"):
-            return refreshed
-        skipped = re.search("Ignoring repositories: (.*)", refreshed.get("stderr", ""))
-        installed = self._install(look, skipped[1] if skipped else "")
-        return installed if installed.get("failed") else {**seen, **installed}
+        installed = self._upgrade(look)
+        return installed if installed.get("failed") else {**seen, "changed": installed["changed"]}
 
-    def _install(self, look: Look, skipped_repositories: str) -> dict[str, Any]:
+    def _upgrade(self, look: Look, is_trial: bool = False) -> dict[str, Any]:
+        """Refresh the lists, and install the packages. A trial only asks the package manager whether it would."""
+        if (refreshed := self._refresh_lists()).get("failed"):
+            return {**refreshed, "msg": refreshed.get("stderr") or refreshed.get("msg")}
+        skipped_repositories = refreshed.get("skipped_repositories")
         doubt = f"dnf could not read these repositories, which may have a newer version: {skipped_repositories}."
         own, others = packages.installs(look)
-        is_changed = False
+        is_changed = is_unsure = False
         # The servers' packages would restart their services, and wait for ever for a node that cannot stop.
         # SYSTEMD_OFFLINE makes systemctl ignore them. Unlike a policy-rc.d, it leaves nothing behind if the run is killed.
         # They come first, so that a restart by another package, or by needrestart, is the only one that is needed.
         for names, environment in ((own, {"SYSTEMD_OFFLINE": "1"}), (others, {})):
             arguments = {"name": names, "state": "latest"}
-            result = self.run_action("ansible.legacy.package", arguments, environment) if names else {}
+            result = self.run_action("ansible.legacy.package", arguments, environment, is_trial) if names else {}
             if result.get("failed"):
                 # dnf has the causes apart from its message.
                 return {**result, "msg": ". ".join(map(str, [result.get("msg"), *result.get("failures", ())]))}
-            if result.get("changed") and look.facts.systemd and (cause := self._reload()):
+            if result.get("changed") and not is_trial and look.facts.systemd and (cause := self._reload()):
                 return {"failed": True, "changed": True, "msg": cause}
             is_changed = is_changed or bool(result.get("changed"))
+            # A module that has no check mode is skipped.
+            is_unsure = is_unsure or bool(result.get("skipped"))
             # Any of them may have the fix: a distribution offers it in another repository than the installed version.
             if names and skipped_repositories and not is_changed:
-                return {"failed": True, "msg": f"Nothing was installed, and {doubt} Repair or disable them."}
-        if skipped_repositories:
+                return {"failed": True, "msg": f"no update was found, and {doubt} Repair or disable them."}
+        if skipped_repositories and not is_trial:
             self.terminal.show(f"Warning: On {self.variables['inventory_hostname']}, {doubt}")
-        return {"changed": is_changed}
+        return {"changed": is_changed, "is_unsure": is_unsure}
 
     def restart(self) -> dict[str, Any]:
         """Restart the host's services, apart from those that have restarted on the new programs during the upgrade."""
@@ -194,8 +220,16 @@ class OwnHostAction(WindowAction):
             result = self._execute_module("ansible.legacy.apt", {"update_cache": True}, task_vars=self.variables)
         elif manager in ("dnf", "dnf5"):
             # The module's update_cache keeps lists that have not expired, by default for two days.
-            options = {"argv": ["env", "LC_ALL=C", manager, "makecache", "--refresh"]}
-            result = self._execute_module("ansible.legacy.command", options, task_vars=self.variables)
+            def refresh(*more: str) -> Any:
+                options = {"argv": ["env", "LC_ALL=C", manager, "makecache", "--refresh", *more]}
+                return self._execute_module("ansible.legacy.command", options, task_vars=self.variables)
+
+            # Only so does the exit status tell of a skipped repository. The words differ between versions of dnf.
+            if (result := refresh("--setopt=*.skip_if_unavailable=False")).get("rc"):
+                strict, result = result, refresh()
+                said = f"{strict.get('stderr')} {result.get('stderr')}"
+                names = dict.fromkeys(re.findall(r"""for repo(?:sitory)? ['"](.+?)['"]""", said))
+                result["skipped_repositories"] = ", ".join(names) or "those that dnf makecache names"
         return dict(result)
 
     def _restart(self, name: str, look: Look, awaited: Sequence[str], is_new: bool) -> str:
@@ -233,11 +267,12 @@ class OwnHostAction(WindowAction):
         return failure_of(result) if result.get("failed") else ""
 
     def run_action(
-        self, name: str, arguments: Result, environment: Result | None = None, **attributes: Any
+        self, name: str, arguments: Result, environment: Result | None = None, is_trial: bool = False, **attributes: Any
     ) -> dict[str, Any]:
         """Run another action plugin in place of this task, and return its result even if it fails."""
         task = self._task.copy()
         task.action, task.args = name, dict(arguments)
+        task.check_mode = task.check_mode or is_trial
         task.environment = [*(task.environment or ()), dict(environment)] if environment else task.environment
         action = self._shared_loader_obj.action_loader.get(
             name,
@@ -343,4 +378,5 @@ def _read_task_files(options: Mapping[str, str], search_path: list[str]) -> dict
         has_earlier_tasks |= options[hook] not in ("", *task_files.READY_MADE)
     file = Path(read["files"]["maintenance_tasks"])
     is_own = file.is_absolute() and os.access(file, os.R_OK) and file.is_file()
-    return {"refusals": refusals, "doubts": warnings, "checksum": str(zlib.crc32(file.read_bytes())) if is_own else ""}
+    checksum = str(zlib.crc32(file.read_bytes())) if is_own else ""
+    return {"refusals": refusals, "doubts": warnings, "checksum": checksum, "task_file": str(file) * is_own}

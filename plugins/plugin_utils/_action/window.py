@@ -32,10 +32,13 @@ from .._records.move import Move, read_move
 from .._records.parser import require_keys
 from .._roles import history_file
 from .._roles.commands import Invocation, failback, failback_answers, resume
-from .._roles.history import Author, record
-from .._roles.window import OPTIONAL_KEYS, judge, labelled, masked, read_window, verdict_lines
+from .._roles.history import Author, record, stop_keys
+from .._roles.window import OPTIONAL_KEYS, TOUCHED, judge, labelled, masked, read_window, verdict_lines
+from . import last_words
 from .invocation import InvocationReader, failback_options, render_or_warn
 from .terminal import Terminal
+
+_CUT_SHORT = "Ansible ended the run itself, as it does for an unreachable host, a rejected file, or Ctrl-C."
 
 
 class WindowAction(ActionBase):
@@ -155,10 +158,11 @@ class WindowAction(ActionBase):
         is_on_hosts = self.author.role in ("rolling", "drill")
         return self.command(lambda run: failback_answers(moves, run, has_one_master, is_on_hosts))
 
-    @property
-    def withheld_note(self) -> str:
-        """The sentence that names what the printed commands leave out; empty if they are complete."""
-        names = ", ".join(self.invocation.withheld)
+    def withheld_note(self, has_resume: bool) -> str:
+        """Return the sentence that names what the printed commands leave out; empty if they are complete."""
+        # The failback of a rolling maintenance runs none of the user's tasks.
+        unused = self.invocation.of_tasks if self.author.role == "rolling" and not has_resume else ()
+        names = ", ".join(name for name in self.invocation.withheld if name not in unused)
         return names and f"Add these to the command, which omits them as possible secrets: {names}"
 
     @property
@@ -177,23 +181,31 @@ class WindowAction(ActionBase):
             ("outcome", " at ".join(filter(None, ["stopped", ", ".join(state.get("in_hand") or ())]))),
             ("failback", self.failback_line(moves, False, back)),
             ("resume", again or "Fix the error, and run the same job again."),
-            ("note", (back or again) and self.withheld_note),
+            ("note", (back or again) and self.withheld_note(bool(again))),
         ]
         lines = [*verdict_lines(verdict), *(labelled(label, text) for label, text in facts if text)]
         self.terminal.show_at_exit(self.summary_key, lines)
+        if self.history and self.author.role == "rolling":
+            stop = stop_keys(state.get("in_hand") or (), "cut_short", _CUT_SHORT, again)
+            line = record(Move("", "stopped", verdict.outcome in TOUCHED), self.author, {}, "")
+            last_words.leave_record(self.summary_key, history_file.full_path(self.history), {**line, **stop})
 
     def command(self, build: Callable[[Invocation], str]) -> str:
         """Call ``build`` to make a shell command for the operator to paste. If that fails, warn and return ""."""
         return render_or_warn(lambda: build(self.invocation), "", self._display)
 
-    def add_to_history(self, entries: Iterable[tuple[Move, Author, Mapping[str, str]]]) -> str:
+    def add_to_history(
+        self, entries: Iterable[tuple[Move, Author, Mapping[str, str]]], stop: Result | None = None
+    ) -> str:
         """Append switchovers to the history file. Return an error message, or an empty string on success.
 
-        Each entry has the switchover, its author, and the paths of its report.
+        Each entry has the switchover, its author, and the paths of its report. The entry of the whole run, which names
+        no master, also gets the keys in ``stop``.
         """
         now = in_utc(time.time())
         records = [
             record(replace(move, way_back=self.failback([move], has_one_master=True)), author, files, now)
+            | dict(stop if stop and not move.name else {})
             for move, author, files in entries
         ]
         try:

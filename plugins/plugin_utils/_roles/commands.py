@@ -86,6 +86,7 @@ class Invocation:
         in_files: The names of the variables in the ``-e @file`` files.
         inline: The other extra variables, if they belong to this collection and are not secret.
         withheld: The names of the remaining extra variables, and the options of Ansible, whose values may be secret.
+            ``of_tasks`` has those that show no sign of being part of a login.
         inherited: Option -> value, for the options that a further command needs as this run did. A secret is a
             reference.
         hooks: The variables that name task files.
@@ -101,6 +102,7 @@ class Invocation:
     in_files: frozenset[str] = frozenset()
     inline: Mapping[str, Any] = field(default_factory=dict)
     withheld: tuple[str, ...] = ()
+    of_tasks: tuple[str, ...] = ()
     inherited: Mapping[str, Any] = field(default_factory=dict)
     hooks: tuple[str, ...] = ()
     ad_hoc_host: str = ""

@@ -9,7 +9,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -67,6 +67,11 @@ def record(move: Move, author: Author, report_files: Mapping[str, str], now: str
         "id": move.id or None,
         "interrupted": move.interrupted,
     }
+
+
+def stop_keys(hosts: Sequence[str], stage: str, cause: str, resume: str) -> dict[str, Any]:
+    """Return the further keys of the record of a whole run that has failed: where, why, and how it goes on."""
+    return {"stopped_at": list(hosts), "stage": stage or None, "cause": cause, "resume": resume or None}
 
 
 def read_history(text: str) -> History:

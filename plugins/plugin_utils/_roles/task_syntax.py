@@ -42,6 +42,7 @@ class Fault(NamedTuple):
         is_lack: Whether a module, a lookup or a file is missing, which earlier tasks could still provide.
         is_reached: Whether Ansible is sure to meet the fault if it runs the file. It may skip an ``include_tasks``.
         can_load: Whether the file can still be loaded, and fails only when it runs.
+        needs_handler: Whether it is a ``notify``, which is no fault if the play has the handler.
     """
 
     cause: str
@@ -49,6 +50,7 @@ class Fault(NamedTuple):
     is_lack: bool = False
     is_reached: bool = True
     can_load: bool = False
+    needs_handler: bool = False
 
 
 class TaskReader:
@@ -66,6 +68,8 @@ class TaskReader:
         self._names: dict[str, str] = {}
         # A play of the user may know more short names of modules. Only the role rolling never runs in one.
         self._has_more_modules, self._has_role = role != "rolling", False
+        self.may_have_handlers = role != "rolling"
+        """Whether the play may have handlers: its own, or those of a role that the tasks read so far may include."""
 
     def faults(self, *files: str) -> Iterator[Fault]:
         """Yield the faults of the last of ``files``, which the others include."""
@@ -73,6 +77,7 @@ class TaskReader:
         try:
             # A filter does not have the passwords of the vault.
             is_encrypted = Path(path).read_bytes().startswith(b"$ANSIBLE_VAULT")
+            self.may_have_handlers |= is_encrypted
             tasks = None if is_encrypted else DataLoader().load_from_file(path)
         except OSError as error:
             yield Fault(f"{path} cannot be read ({error.strerror})", "Correct its permissions")
@@ -101,6 +106,7 @@ class TaskReader:
                 continue
 
     def _in_task(self, files: Sequence[str], task: dict[str, Any]) -> Iterator[Fault]:
+        yield from _of_notify(files[-1], task)
         if Block.is_block(task):
             Block.load({key: value for key, value in task.items() if key not in _SECTIONS} | {"block": []})
             self._has_more_modules |= "collections" in task
@@ -112,6 +118,7 @@ class TaskReader:
         # A role brings its modules and lookups along, and a file that is not read may import one.
         self._has_role |= action == "import_role" or (action == "import_tasks" and "{" in name)
         self._has_more_modules |= self._has_role or (action == "import_tasks" and "collections" in task)
+        self.may_have_handlers |= action in ("include_role", "import_role") or "{" in name
         if action == "import_playbook":
             yield _playbook(files[-1])._replace(is_reached="when" not in task, can_load=True)
         elif action in ("include_role", "import_role"):
@@ -193,6 +200,17 @@ class TaskReader:
 def is_of_the_collection(path: str) -> bool:
     """Return whether ``path`` is among the roles or playbooks of this collection."""
     return any(Path(path).resolve().is_relative_to(_COLLECTION / part) for part in ("roles", "playbooks"))
+
+
+def _of_notify(path: str, task: Mapping[str, Any]) -> Iterator[Fault]:
+    if task.get("notify"):
+        yield Fault(
+            f"{path} has a notify, but the playbook has no handlers, not even those of your earlier plays",
+            "Put the task and its handler into a role, and include that role. Or make the handler an ordinary task",
+            is_reached=bool(constants.ERROR_ON_MISSING_HANDLER),
+            can_load=True,
+            needs_handler=True,
+        )
 
 
 def _hidden(path: str, name: str, found: str) -> Iterator[Fault]:

@@ -66,6 +66,7 @@ class Window:
     is_open_ended: bool = False
     hosts: tuple[str, ...] = ()
     done: tuple[str, ...] = ()
+    skipped: tuple[str, ...] = ()
     in_hand: tuple[str, ...] = ()
     visits: tuple[Result, ...] = ()
     servers: tuple[Outcome, ...] = ()
@@ -143,6 +144,7 @@ def read_window(description: Result, master_name: str = "", check_mode: bool = F
         is_open_ended=any(not {"masters", "outcome", "error"} & result.keys() for result in results),
         hosts=tuple(state.get("hosts") or ()),
         done=tuple(state.get("done") or ()),
+        skipped=tuple(state.get("skipped") or ()),
         in_hand=tuple(state.get("in_hand") or ()),
         visits=tuple(state.get("visits") or ()),
         servers=tuple(parse(Outcome, row) for row in state.get("servers") or ()),
@@ -218,16 +220,19 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
     harms.append(servers.restarted_masters(_nodes_in_visits(window, "restarted_masters")))
     # The maintenance of a host that has failed may have cost writes, of which no switchover knows.
     is_open_ended = window.is_open_ended or any(harms) or bool(window.failure and _hosts(window))
+    versions = {**window.packages, **window.installed}
     sentences = (
         *harms,
         loss_warning(move.name for move in moves if move.may_have_lost),
         _reason(window) if _was_turned_down(window, own) else window.planned_loss,
         window.summary or _hosts(window),
+        f"Up to date, and left alone: {', '.join(window.skipped)}." if window.skipped else "",
         _count(moves, window) if moves or not window.failure or window.is_open_ended else _reason(window),
         *cost(moves, is_open_ended, window.has_unsure_roles),
         *packages.sentences(window.packages, window.installed, window.done),
         *servers.sentences(window.servers, window.done, _nodes_in_visits(window, "restarted_elsewhere")),
-        servers.unlike_builds(window.servers, window.done) or packages.unlike_versions(window.installed, window.done)
+        servers.unlike_builds(window.servers, window.done)
+        or packages.unlike_versions(versions, (*window.done, *window.skipped))
         if window.maintenance == "upgrade"
         else "",
         window.postscript,
@@ -335,7 +340,7 @@ def verdict_lines(verdict: Verdict, with_masters: bool = True) -> list[str]:
     shown = [it for it in by_cause(shown) if not (it.is_plain_refusal and failure_texts([it])[0] in failure)]
     rows = [line for move in shown for line in master_lines(replace(move, planned_master=move.destination))]
     # A rolling maintenance has too many facts for one line.
-    facts = verdict.sentences if verdict.window.hosts else [verdict.headline]
+    facts = verdict.sentences if verdict.window.hosts or verdict.window.skipped else [verdict.headline]
     facts = [it.replace(_reason(verdict.window), "").strip() if failure else it for it in facts]
     return [*rows, *filter(None, facts), *(labelled("note", note) for note in shared_notes(verdict.moves))]
 

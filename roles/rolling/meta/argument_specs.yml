@@ -16,7 +16,7 @@ argument_specs:
         order.
       - Sets C(rolling_plan) to the plan. C(order) lists the hosts in the order of their maintenance, and C(batches)
         groups those that are maintained together.
-      - Sets C(rolling_result) to the result. After a failure, C(stage) and C(msg) say where and why the run stopped,
+      - Sets C(rolling_result) to the result. After a failure, C(stopped_at), C(stage) and C(msg) say where and why the run stopped,
         and C(done) and C(left) list the finished and the remaining hosts. After a success, C(servers) says of each
         server whether it was C(restarted).
     options:

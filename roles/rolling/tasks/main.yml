@@ -55,6 +55,9 @@
           planner: "{{ inventory_hostname }}"
           options: "{{ __rolling_options }}"
           began_s: "{{ __rolling_guard.began_s }}"
+          is_dry_run: "{{ __rolling_guard.check_mode }}"
+          is_maintained: "{{ item in rolling_plan.wanted }}"
+          digest: "{{ rolling_plan.digests[item] | default('') }}"
       loop: "{{ rolling_plan.hosts | default([]) }}"
       vars:
         __rolling_joins: >-

@@ -106,13 +106,14 @@ class TestSecure(Chores):
         site.set_passwords(site.password)
         assert site.running("masterauth") == {site.password}
 
-    def test_patch_play_upgrades_all_hosts_with_one_switchover_and_reboots_only_if_needed(self, site):
+    def test_patch_play_upgrades_all_hosts_and_reboots_only_if_needed(self, site):
         site.publish_package(2)
         site.publish_package(2, site.nodes[1:2], has_kernel=True)
         before = site.processes()
         boots = {name: host.boot_id() for name, host in site.hosts.items()}
         with site.writer():
-            assert re.search(r"Every host is done: .*\n1 move\.", site.play("patch.yml"))
+            upgraded, rebooted = re.findall(r"Every host is done: (.*)\.\n(1 move|No master)", site.play("patch.yml"))
+            assert (upgraded[0].count(","), upgraded[1], rebooted[0]) == (len(site.hosts) - 1, "1 move", site.nodes[1])
             assert not site.processes() & before
             assert {site.on(host, "dpkg-query -Wf '${Version}' chore") for host in site.addresses} == {"2"}
             assert [name for name, host in site.hosts.items() if host.boot_id() != boots[name]] == [site.nodes[1]]

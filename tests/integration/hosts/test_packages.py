@@ -5,14 +5,19 @@
 
 from __future__ import annotations
 
+import json
+import re
+
 import pytest
+from integration.hosts.test_maintenance import UPGRADE
 from integration.hosts.test_units import ONLY_B, plan_of, roll, starts_since
 
-from lab.checkout import CHECKOUT
 from lab.hosts.image import UPGRADE_SUFFIX
 from lab.hosts.layouts import DNF, NEEDRESTART, VALKEY
 from lab.hosts.site import Site
+from lab.runners.manual_pages import documented_command
 
+UNATTENDED = f"{UPGRADE} -e history_file=~/redis.jsonl"
 AOF = ["appendonly yes"]
 ONCE_ON_B = {("redis-b", 6379): 1, ("redis-b", 26379): 1}
 
@@ -31,6 +36,14 @@ def upgrade_under_load(site):
     return run
 
 
+def second_upgrade_does_nothing(site, **given):
+    before, master = site.processes(), site.master()
+    run = roll(site, "upgrade", **given)
+    assert (run.succeeded, starts_since(site, before), site.master()) == (True, {}, master), run.stdout
+    assert set(re.findall(r" changed=(\d+) ", run.stdout)) == {"0"}
+    assert "Up to date, and left alone: redis-" in run.stdout
+
+
 @pytest.mark.ci
 def test_upgrade_of_valkey_installs_no_redis(workspace):
     names = "dpkg-query -W -f '${Package} '"
@@ -44,6 +57,7 @@ def test_upgrade_of_valkey_installs_no_redis(workspace):
         for host in site.hosts:
             assert host.run(names) == installed
             assert host.run("dpkg-query -W -f '${Version}' valkey-server") == old + UPGRADE_SUFFIX
+        second_upgrade_does_nothing(site)
 
 
 @pytest.mark.ci
@@ -53,13 +67,16 @@ def test_upgrade_with_dnf_installs_a_fix_that_the_hosts_lists_do_not_know_yet(wo
         for host in (site.b, site.c):
             host.run("cd /srv/rpm; ln -sfn 1 published; dnf -q makecache; ln -sfn 2 published")
         run = upgrade_under_load(site)
-        assert "redis-b: has no master now; upgrades redis (7.0.15-1.el9, nothing newer in" in plan_of(run)
-        assert "upgrades redis from 7.0.15-1.el9 to 7.0.15-2.el9; restarts redis, redis-sentinel" in plan_of(run)
+        assert (
+            "redis-b: has no master now; upgrades redis from 7.0.15-1.el9 to 7.0.15-2.el9; restarts redis, redis-sentinel"
+            in plan_of(run)
+        )
         assert "On redis-b, redis-c, redis-a: redis 7.0.15-2.el9 was installed, instead of 7.0.15-1.el9." in run.stdout
         assert {host.run("rpm -q --qf %{RELEASE} redis") for host in site.hosts} == {"2.el9"}
+        second_upgrade_does_nothing(site)
 
 
-def test_host_without_the_fix_says_so_and_the_summary_warns_of_different_builds(workspace):
+def test_host_without_the_fix_is_left_alone_and_the_summary_says_so(workspace):
     with Site(workspace, DNF) as site:
         site.c.run("ln -sfn 1 /srv/rpm/published")
         lists = site.b.run("ls -R /var/cache/dnf 2>&1 | grep -c repomd || true")
@@ -68,9 +85,37 @@ def test_host_without_the_fix_says_so_and_the_summary_warns_of_different_builds(
         before = site.processes()
         run = roll(site, "upgrade", rolling_hosts="redis-b,redis-c", rolling_packages=["*"])
         assert run.succeeded, run.stdout
-        assert set(starts_since(site, before).values()) == {1}
-        assert "redis-c: nothing new was installed for redis (7.0.15-1.el9)" in run.stdout
-        assert "Warning: the servers run different builds" in run.stdout
+        assert starts_since(site, before) == ONCE_ON_B
+        assert "Up to date, and left alone: redis-c." in run.stdout
+        assert "Warning: the hosts have different versions of redis." in run.stdout
+
+
+def test_host_is_due_for_a_replaced_library_but_not_for_another_replaced_program(workspace):
+    install = "SYSTEMD_OFFLINE=1 apt-get -qq install redis-server redis-sentinel redis-tools"
+    library = "f=$(realpath /usr/lib/*/libjemalloc.so.2); cp $f $f.new; mv $f.new $f"
+    with Site(workspace) as site:
+        site.b.run(f"{install}; systemctl daemon-reload; systemctl restart redis-server redis-sentinel")
+        site.wait_until_healthy()
+        site.b.run("cp /usr/sbin/sshd /tmp/sshd; mv /tmp/sshd /usr/sbin/sshd")
+        second_upgrade_does_nothing(site, **ONLY_B)
+        site.b.run(library)
+        before = site.processes()
+        run = roll(site, "upgrade", **ONLY_B)
+        assert "redis-b: is due, because a server runs a program or library that has been replaced" in plan_of(run)
+        assert (run.succeeded, starts_since(site, before)) == (True, ONCE_ON_B), run.stdout
+
+
+def test_upgrade_that_dnf_cannot_do_is_refused_before_the_master_moves_and_the_history_says_why(workspace):
+    with Site(workspace, DNF) as site:
+        site.a.run(
+            "echo 'exclude=redis*' >>/etc/yum.repos.d/lab.repo; printf '[main]\\nexclude=redis*\\n' >/etc/dnf/dnf.conf"
+        )
+        before, history = site.processes(), workspace.home / "redis.jsonl"
+        run = site.run_typed(documented_command(UNATTENDED))
+        assert (run.succeeded, starts_since(site, before), site.master()) == (False, {}, site.a), run.stdout
+        line = json.loads(history.read_text())
+        assert (line["outcome"], line["stage"]) == ("refused", "plan")
+        assert line["cause"].startswith("On redis-a, the upgrade cannot be done: ")
 
 
 def test_repository_that_dnf_skips_stops_an_upgrade_that_finds_nothing_new(workspace):
@@ -83,7 +128,7 @@ def test_repository_that_dnf_skips_stops_an_upgrade_that_finds_nothing_new(works
         before = site.processes()
         stopped = roll(site, "upgrade", **ONLY_B)
         assert not stopped.succeeded, stopped.stdout
-        assert f"Nothing was installed, and {skipped} lab. Repair or disable them." in stopped.message
+        assert f"no update was found, and {skipped} lab. Repair or disable them." in stopped.message
         assert not starts_since(site, before)
 
         site.b.run("ln -sfn 2 /srv/rpm/published")
@@ -116,16 +161,12 @@ def test_program_of_no_package_is_refused_until_the_packages_are_named(workspace
         assert roll(site, "upgrade", check=True, rolling_packages="redis-sentinel").succeeded
 
 
-@pytest.mark.parametrize("tasks", ["upgrade", str(CHECKOUT / "examples/tasks/upgrade.yml")], ids=["role", "example"])
-def test_server_that_needrestart_has_restarted_is_not_restarted_again(workspace, tasks):
-    given = {"redis_os_family": "Debian", "redis_flavor": "redis", "has_node": True, "has_sentinel": True}
-    given |= {"service_names": {"node": "redis-server", "sentinel": "redis-sentinel"}}
-    given |= {"redis_address": "{{ ansible_host }}", "ports": {"node": 6379, "sentinel": 26379}}
+def test_server_that_needrestart_has_restarted_is_not_restarted_again(workspace):
     other = "systemctl show -p MainPID other"
     with Site(workspace, NEEDRESTART, node_config=AOF) as site:
         site.b.run("systemd-run --unit other python3 -c 'import ssl, time; time.sleep(900)'")
         before, other_before = site.processes(), site.b.run(other)
-        run = roll(site, tasks, rolling_packages=["*"], **given, **ONLY_B)
+        run = roll(site, "upgrade", rolling_packages=["*"], **ONLY_B)
         assert (run.succeeded, "Restarted, on another build" in run.stdout) == (True, True), run.stdout
         assert starts_since(site, before) == ONCE_ON_B
         assert not site.b.run("for pid in $(pgrep redis-); do grep 'r-xp.*(deleted)' /proc/$pid/maps || true; done")
@@ -141,5 +182,5 @@ def test_resumed_run_with_a_further_package_repeats_the_finished_host(workspace)
         assert "Done: redis-b." in stopped.stdout
         resumed = roll(site, "upgrade", rolling_packages="redis-server,libssl3", **given)
         assert resumed.succeeded, resumed.stdout
-        assert "redis-b: is maintained again, because rolling_packages has changed" in plan_of(resumed)
+        assert "redis-b: is maintained again, because a package is missing or has a newer version" in plan_of(resumed)
         assert [host.run(version).endswith(UPGRADE_SUFFIX) for host in site.hosts] == [False, True, True]

@@ -49,6 +49,7 @@ RUN_ELSEWHERE = {
     _RESTART: "tests/integration/roles/test_rolling.py",
     f"{_RESTART} --check": "tests/integration/roles/test_rolling.py",
     _RESTART.replace("=restart", "=upgrade"): "tests/integration/hosts/test_maintenance.py",
+    _RESTART.replace("=restart", "=upgrade -e history_file=~/redis.jsonl"): "tests/integration/hosts/test_packages.py",
     "ansible-builder build": "tests/slow/test_awx_image.py",
     "docker push": "tests/slow/test_awx_image.py",
     "ansible-galaxy collection install awx.awx": "tests/slow/test_awx_collection.py",

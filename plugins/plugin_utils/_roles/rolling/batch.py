@@ -59,7 +59,7 @@ class Batch:
 
     def groups(self, masters: Mapping[str, MasterView], record: Record) -> list[MasterGroup]:
         """Return the ``masters`` of topology_info with the inventory host of each server."""
-        groups = read_groups(masters, self.addresses, record.hosts, self.shared, record.maintenance)
+        groups = read_groups(masters, self.addresses, record.hosts, self.shared, record.maintenance, self.waivers)
         return with_mounts(groups, self.edits.mounts)
 
 
@@ -101,7 +101,7 @@ def plan_takedown(
     hosts, groups = batch.hosts, batch.groups(masters, record)
     leaving = [group for group in groups if group.master_on(hosts)]
     unfit = {blocker.address for blocker in read_blockers(prechecks, batch.waivers)}
-    chosen = targets(groups, hosts, record.done, unfit)
+    chosen = targets(groups, hosts, (*record.done, *record.skipped), unfit)
     moves = (
         intent(it.name, it.master, batch.began_at, chosen.get(it.name, ""), masters[it.name].server_versions)
         for it in leaving

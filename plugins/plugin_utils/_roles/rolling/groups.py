@@ -8,12 +8,16 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from ....module_utils._model.condition import Condition
 from ..._records.health import MasterView, NodeRow, SentinelRow
 from .machines import Machines
+
+QUORUM = "quorum"
+"""The waiver by which a host may go down although too few Sentinels are left to fail over."""
 
 
 @dataclass(frozen=True)
@@ -138,6 +142,7 @@ def read_groups(
     named: Sequence[str] = (),
     shared: Mapping[str, Iterable[str]] | None = None,
     maintenance: str = "",
+    waivers: Sequence[str] = (),
 ) -> list[MasterGroup]:
     """Return the masters that ``topology_info`` returned, with the inventory host of each server.
 
@@ -147,10 +152,17 @@ def read_groups(
         named: The hosts to maintain.
         shared: Inventory host -> its ``ansible_host``, if that is the address of another host.
         maintenance: The option ``maintenance_tasks``.
+        waivers: With ``QUORUM``, no master needs more Sentinels than it can keep while any one host is down.
     """
     machines = Machines(hosts, named, shared or {})
     groups = [_group(name, view, machines) for name, view in masters.items()]
+    groups = list(map(_without_quorum, groups)) if QUORUM in waivers else groups
     return list(map(_for_restart, groups)) if maintenance == "restart" else groups
+
+
+def _without_quorum(group: MasterGroup) -> MasterGroup:
+    most = max(Counter(it.host for it in group.sentinels if it.host).values(), default=0)
+    return replace(group, needed=min(group.needed, len(group.sentinels) - most))
 
 
 def _for_restart(group: MasterGroup) -> MasterGroup:

@@ -38,6 +38,7 @@ class Facts:
         elsewhere: What runs those servers of the host that no engine shows to root, such as Kubernetes.
         server: The services whose main process is a server. ``replaced`` has those whose program has been deleted,
             and ``outdated`` also those with a deleted library.
+        stale: The PIDs of the servers that use a deleted program or library. ``current`` has those seen to use none.
         other: A service -> the PID of a server in it that is none of those that were asked for.
         within: The PID of a server -> the unit in which it runs. ``own`` has the units that run nothing else.
         owner: The PID of a server -> the package of its program. ``own_package`` has all of the same source.
@@ -65,6 +66,8 @@ class Facts:
     server: tuple[str, ...]
     replaced: tuple[str, ...]
     outdated: tuple[str, ...]
+    stale: tuple[str, ...]
+    current: tuple[str, ...]
     other: Mapping[str, str]
     within: Mapping[str, str]
     own: Mapping[str, str]
@@ -120,6 +123,9 @@ class Look:
     Attributes:
         unmatched_pids: The PIDs of the Sentinels that match no inventory host. One may use a second address of this host.
         checksum: Changes when the user changes what the maintenance does: the packages, or the task file.
+        digest: A salt and a slow hash of the variables that the user's maintenance tasks are given.
+        has_asked_packages: Whether a real upgrade has refreshed the host's lists, and tried the packages in check mode.
+            ``has_updates`` is the answer, if there is one, and ``upgrade_failure`` says why that has failed.
         has_before_tasks: Whether the user's tasks run first. They may open the way to the host, or install something.
         is_job: Whether AWX runs the playbook.
         refusals: Cause and remedy for each variable and task file on which the run is sure to fail.
@@ -136,6 +142,10 @@ class Look:
     packages: Names
     has_default_packages: bool
     checksum: str
+    digest: str
+    has_asked_packages: bool
+    has_updates: bool | None
+    upgrade_failure: str
     has_before_tasks: bool
     is_local: bool
     is_job: bool
@@ -233,11 +243,14 @@ def questions(look: Look, planned: Look) -> dict[str, list[str]]:
     """
     units = filter(None, [*(server.unit for server in look.servers), *services_to_restart(planned)])
     upgraded = look.servers if look.maintenance == "upgrade" else ()
+    owners = list(map(planned.package_of, upgraded))
+    # A release before 2.0 has not noted the package of a server that is now stopped. It is named like its service.
+    owners += look.restarts if any(not (it.pid or it.package) for it in upgraded) else ()
     return {
         "pids": [str(server.pid) for server in look.servers if server.pid],
         "services": list(dict.fromkeys([*look.restarts, *units, *USUAL_SERVICES])),
         "programs": [str(server.pid) for server in upgraded if server.pid],
-        "owners": list(dict.fromkeys(filter(None, map(planned.package_of, upgraded)))),
+        "owners": list(dict.fromkeys(filter(None, owners))),
         # A package may also be given by a version, a pattern or a file.
         "packages": [it for it in look.packages if re.fullmatch(r"[a-z0-9+-]+", it)],
     }

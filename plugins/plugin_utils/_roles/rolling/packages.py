@@ -58,7 +58,8 @@ def planned(look: Look) -> str:
     versions = {name: (facts.installed.get(name), facts.available.get(name)) for name in (*own, *others)}
     parts = []
     for (old, new), names in grouped(versions.items()).items():
-        unchanged = f" ({old}, nothing newer in the host's present lists, which the run refreshes)" if old else ""
+        lists = " in the host's present lists, which the run refreshes" * (not look.has_asked_packages)
+        unchanged = f" ({old}, nothing newer{lists})" if old else ""
         parts.append(", ".join(names) + (f" from {old} to {new}" if old and new else unchanged))
     return f"upgrades {', and '.join(parts) or 'its packages'}" if parts or look.has_default_packages else ""
 

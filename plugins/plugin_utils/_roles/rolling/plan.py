@@ -25,7 +25,8 @@ from ..checks import CURED_BY_A_MOVE
 from ..pending_edits import Answer
 from ..task_files import READY_MADE
 from .blocked_replicas import Repair, hidden_losses, plan_repairs, read_blockers, reopen_hosts
-from .edits import Mount, calls, checksums, find_mounts, left_out, survey, unsaved_role_warnings, with_mounts
+from .due import with_due_hosts
+from .edits import Mount, calls, find_mounts, left_out, survey, unsaved_role_warnings, with_mounts
 from .groups import MasterGroup, RefusalError, Sentinel, cordoned_hosts, read_groups, with_stopped_sentinels
 from .inventory import (
     hosts_found_indirectly,
@@ -51,7 +52,6 @@ from .state_file import (
     resume_or_begin,
     stored_sentinels,
     with_changed_hosts,
-    with_checksums,
     with_looks,
     without_refusals,
 )
@@ -135,16 +135,17 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         # A state file is compared with the maintenance, so without one that comparison says nothing.
         is_void = isinstance(refusal, StateFileError) and not inputs.maintenance
         return {**nothing, "refusal": _refusal([*obstacles, "" if is_void else explain(refusal, inputs.state_path)])}
+    record, again = with_due_hosts(record, inputs.looks, inputs.answers, inputs.resume_with_new_hosts)
     wanted = list(record.hosts)
-    record, again = _with_edited_hosts_again(inputs, record)
     repairs = plan_repairs(groups, inputs.health, inputs.waivers, wanted)
     record = reopen_hosts(record, repairs)
     left = [host for host in wanted if host not in record.done]
     cordoned = cordoned_hosts(groups, left if inputs.cordon else record.cordoned)
     order, unsafe = _remaining_batches(inputs, groups, record, cordoned, repairs)
-    doomed, doubts = judge_hosts(inputs.looks, groups, left, inputs.waivers)
+    doomed, doubts = judge_hosts(inputs.looks, groups, left, inputs.waivers, bool(record.in_hand))
     fellows = [host for host in _rewritten_hosts(groups, record) if host in (inputs.selected or inputs.hosts)]
     visited = list(dict.fromkeys([*wanted, *fellows]))
+    nothing |= {"wanted": wanted, "digests": dict(record.digests)}
     nothing |= {"hosts": visited, "servers": _servers(groups, visited, record)}
     down = {node.address for group in groups for node in group.nodes if not node.process.pid}
     mounts = {address: parse(Mount, it) for address, it in record.mounts.items() if address in down}
@@ -241,7 +242,7 @@ def _match_hosts(
     inputs = replace(inputs, hosts={**inputs.hosts, **resolved})
     try:
         refuse_duplicate_addresses(inputs.masters, {name: inputs.hosts[name] for name in named or inventory})
-        groups = read_groups(inputs.masters, inputs.hosts, named, inputs.shared, inputs.maintenance)
+        groups = read_groups(inputs.masters, inputs.hosts, named, inputs.shared, inputs.maintenance, inputs.waivers)
         return inputs, groups, wanted_hosts(inputs.wanted, named, inventory, groups), resolved
     except RefusalError as refusal:
         # No inventory helps a deployment on one machine.
@@ -262,7 +263,7 @@ def _as_if_healthy(
         name: replace(view, nodes=tuple(replace(row, foreign=False) for row in view.nodes))
         for name, view in inputs.masters.items()
     }
-    groups = read_groups(views, hosts, named, inputs.shared)
+    groups = read_groups(views, hosts, named, inputs.shared, waivers=inputs.waivers)
     return [group.restored([*hosts, ""]) for group in groups if group.master and group.nodes[1:]]
 
 
@@ -341,22 +342,6 @@ def connection(
 
 def _normalize_sentinels(sentinels: Any) -> tuple[str, ...]:
     return tuple(map(str, addresses.sentinels(sentinels or "", tls=True)))
-
-
-def _with_edited_hosts_again(inputs: PlanInput, record: Record) -> tuple[Record, list[str]]:
-    """Mark finished hosts as not done if what they should get has changed. Return the state and the plan's lines.
-
-    redis.conf counts only for ``restart`` and ``reboot``, because other maintenance tasks may edit it themselves.
-    """
-    if inputs.maintenance in ("restart", "reboot"):
-        changed, now = "its configuration", checksums(inputs.answers)
-    else:
-        changed = "rolling_packages" if inputs.maintenance == "upgrade" else "the task file"
-        kept = record.done if inputs.resume_with_new_hosts else ()
-        now = {f"{host}:/": it.checksum for host, it in inputs.looks.items() if it.checksum and host not in kept}
-    revised = with_checksums(record, now)
-    again = [host for host in record.done if host not in revised.done]
-    return revised, [f"{host}: is maintained again, because {changed} has changed" for host in again]
 
 
 def _remaining_batches(

@@ -25,6 +25,9 @@ def summary(groups: Sequence[MasterGroup], hosts: Sequence[str], looks: Mapping[
     """Return the headline of a dry run: the hosts to maintain and the masters to move; empty if no host is left."""
     masters = sorted(group.name for group in groups if group.master_on(hosts))
     work = grouped((host, _work(looks[host])) for host in hosts if host in looks)
+    looks_first = any(
+        it.maintenance == "upgrade" and not (it.has_before_tasks or it.has_asked_packages) for it in looks.values()
+    )
     sentences = [
         f"A real run would maintain these hosts in turn: {abridged(hosts)}.",
         *(
@@ -32,6 +35,7 @@ def summary(groups: Sequence[MasterGroup], hosts: Sequence[str], looks: Mapping[
             for it, them in work.items()
             if it
         ),
+        *["It would leave out the hosts that turn out to be up to date."] * looks_first,
         *[f"It would move {abridged(masters)}."] * bool(masters),
         *[_FAILBACK] * give_back,
     ]
@@ -53,7 +57,7 @@ def plan_lines(
         for host in batch:
             parts = [_switchovers(groups, host), *(_work(looks[host]) if host in looks else ())]
             lines.append(f"{number:>3}. {host}: {'; '.join(parts)}")
-    return [*(lines or ["every host is done"]), *[_FAILBACK] * give_back]
+    return [*(lines or ["every host is done"] * (not record.skipped)), *[_FAILBACK] * give_back]
 
 
 def _switchovers(groups: Sequence[MasterGroup], host: str) -> str:

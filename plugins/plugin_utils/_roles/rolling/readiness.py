@@ -40,14 +40,25 @@ class Finding(NamedTuple):
 
 
 def judge_hosts(
-    looks: Mapping[str, Look], groups: Sequence[MasterGroup], left: Sequence[str], waivers: Sequence[str]
+    looks: Mapping[str, Look],
+    groups: Sequence[MasterGroup],
+    left: Sequence[str],
+    waivers: Sequence[str],
+    has_begun: bool,
 ) -> tuple[list[str], list[str]]:
-    """Return the reasons for which the maintenance of the hosts in ``left`` is sure to fail, and the warnings."""
+    """Return the reasons for which the maintenance of the hosts in ``left`` is sure to fail, and the warnings.
+
+    If an earlier run ``has_begun`` a host, its servers may be stopped, so no fault of a repository holds up this one.
+    """
     hosts_by_finding: dict[Finding, list[str]] = {}
     for host in filter(looks.__contains__, left):
         look = looks[host]
         seen = [_access_finding(look)] if look.msg else _other_machine(look, groups, host, waivers)
         seen = seen or list(_lacks(look))
+        if look.upgrade_failure and not any(it.is_sure for it in seen):
+            seen.append(
+                Finding(f"the upgrade cannot be done: {clean(look.upgrade_failure).rstrip('.')}.", not has_begun)
+            )
         for finding in (*(Finding(text, True) for text in look.refusals), *map(Finding, look.doubts), *seen):
             hosts_by_finding.setdefault(finding, []).append(host)
     # A fault in a file that all hosts share is not about any of them.

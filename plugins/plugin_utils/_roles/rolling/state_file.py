@@ -62,6 +62,8 @@ class Record:
         maintenance: What is done on each host, as ``rolling_maintenance_tasks`` said.
         hosts: The hosts to maintain.
         done: The hosts that are done.
+        skipped: The further hosts that were asked for, but that an upgrade has found up to date.
+        digests: Host -> a salt and a slow hash of the variables of its own tasks, at the last plan.
         masters: Where each master was when the maintenance began: name -> ``host:port``.
         began_at: When the maintenance began, in UTC.
         ended_at: When all was done, in UTC; empty until then. The masters have been given back by then, if that was
@@ -107,6 +109,8 @@ class Record:
     asked_sentinels: tuple[str, ...] = ()
     is_open: bool = False
     checksums: Mapping[str, str] = field(default_factory=dict)
+    skipped: tuple[str, ...] = ()
+    digests: Mapping[str, str] = field(default_factory=dict)
     cordoned: tuple[str, ...] = ()
     blocked_before: tuple[str, ...] = ()
     servers: tuple[Outcome, ...] = ()
@@ -243,7 +247,7 @@ def resume_or_begin(
         RefusalError: The unfinished maintenance is about other hosts, or does something else on them.
     """
     away = any(record.masters.get(group.name, group.master) != group.master for group in groups)
-    is_same = record.maintenance == maintenance and set(record.hosts) == set(wanted)
+    is_same = record.maintenance == maintenance and {*record.hosts, *record.skipped} == set(wanted)
     is_over = record.hosts_are_done and not (give_back and away) and not (record.is_open and is_same)
     if not record.began_at or record.ended_at or is_over:
         masters = {group.name: group.master for group in groups if group.master}
@@ -275,7 +279,7 @@ def with_changed_hosts(record: Record, wanted: Sequence[str], inventory: Sequenc
             f"Add {pronoun} again, or remove rolling_state_file to start over."
         )
     done = tuple(host for host in record.done if host in inventory and host not in wanted)
-    return replace(record, hosts=tuple(dict.fromkeys([*done, *record.in_hand, *wanted])), done=done)
+    return replace(record, hosts=tuple(dict.fromkeys([*done, *record.in_hand, *wanted])), done=done, skipped=())
 
 
 def without_refusals(record: Record) -> Record:

@@ -61,7 +61,8 @@ def record_stop(turn: Turn) -> dict[str, Any]:
             f"{'Rerun in the next window' if stage == 'late' else 'Fix the error and rerun'} to resume{'' if stage == 'done' else ' at this host'}."
             f"{_left_behind(turn)}{_stopped_units(record)}"
         )
-    return {"state": record.as_result(), "done": list(record.done), "left": left, "stage": stage, "msg": message}
+    where = {"stopped_at": list(turn.batch.hosts), "stage": stage}
+    return {"state": record.as_result(), "done": list(record.done), "left": left, **where, "msg": message}
 
 
 def _cause(turn: Turn) -> str:

@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from ....module_utils._model.abridged import abridged
 from ....module_utils._model.wording import counted, with_verb
 from ..._common.host_match import host_part
-from .groups import MasterGroup
+from .groups import QUORUM, MasterGroup
 
 _BY_HAND = "restart the servers by hand, one at a time, and move the master away first with the playbook failover."
 
@@ -102,7 +102,9 @@ def _too_few_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
     else:
         # Each further Sentinel also raises the majority by a half.
         more = max(group.needed - len(others), total + 1 - 2 * len(others))
-        remedy = f"Add {counted(more, 'Sentinel')} on {'another host' if more == 1 else 'other hosts'}. Or {_BY_HAND}"
+        remedy = f"Add {counted(more, 'Sentinel')} on {'another host' if more == 1 else 'other hosts'}."
+        price = "a dead master is not replaced" + ", and clients find no Sentinel" * (not others)
+        remedy += f" Or add {QUORUM} to waivers: while this host is down, {price}."
         remedy += " Or leave this host out of rolling_hosts, to maintain only the nodes." * (not group.on(batch))
     return f"{left} of {total} Sentinels of {group.name} would be left, and {group.needed} are needed. {remedy}"
 

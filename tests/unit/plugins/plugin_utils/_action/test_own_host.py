@@ -20,7 +20,8 @@ from unit.plugins.plugin_utils._roles.test_rolling_readiness import NODE, has, l
 STORE = units("store", more=f"{OWNED}main store 11\ninstalled store 1\n")["lines"]
 RENEWED = STORE.replace("main store 11", "main store 12").replace("installed store 1", "installed store 2")
 
-SKIPPED = {"stderr": "Ignoring repositories: a, b"}
+SKIPPED = {"strict": {"rc": 1, "failed": True, "stderr": "Error: Failed to download metadata for repo 'a': Cannot"}}
+SKIPPED_BY_DNF5 = {"strict": {"rc": 1, "failed": True, "stderr": ">>> Usable URL not found"}}
 
 
 class Host(own_host.OwnHostAction):
@@ -47,8 +48,10 @@ class Host(own_host.OwnHostAction):
     def value_of(self, name):
         return self.variables[name]
 
-    def run_action(self, name, arguments, environment=None):
-        self.sent.append(" ".join([name.rpartition(".")[2], str(arguments["name"]), *(environment or ())]))
+    def run_action(self, name, arguments, environment=None, is_trial=False):
+        self.sent.append(
+            " ".join([name.rpartition(".")[2], str(arguments["name"]), *(environment or ()), *["?"] * is_trial])
+        )
         return self.results.get("action", {"changed": True})
 
     def _execute_module(self, name, options, task_vars):
@@ -56,9 +59,13 @@ class Host(own_host.OwnHostAction):
             if isinstance(answer := next(self.looks), Exception):
                 raise answer
             return {"seen": [seen(answer)]} if "why" in options else answered(answer)
+        if name.endswith("setup"):
+            return {"ansible_facts": {"ansible_pkg_mgr": self.variables["ansible_facts"]["pkg_mgr"]}}
         if "stdin" not in options:
-            self.sent.append(" ".join(options.get("argv", ["apt update"])[-2:]))
-            return self.results.get("refresh", {})
+            self.sent.append(" ".join(options["argv"][3:5]) if "argv" in options else "apt update")
+            return dict(
+                self.results.get("strict" if "skip_if" in str(options) else "", self.results.get("refresh", {}))
+            )
         self.sent.append(" ".join(options["argv"][3:6]).strip())
         return {"cmd": [], "stdout": self.results.get(options["argv"][3], "done")}
 
@@ -128,9 +135,10 @@ def test_upgrade_installs_the_servers_packages_first_and_restarts_only_what_need
         (units("store")["lines"], {}, "no package of dpkg or RPM"),
         (STORE, {"refresh": {"failed": True, "msg": "404"}}, "404"),
         (STORE, {"action": {"failed": True, "msg": "Failed", "failures": ["excluded"]}}, "Failed. excluded"),
-        (STORE, {"refresh": SKIPPED, "action": {}}, "Nothing was installed, and dnf"),
+        (STORE, {**SKIPPED, "action": {}}, "may have a newer version: a. Repair"),
+        (STORE, {**SKIPPED_BY_DNF5, "action": {}}, "no update was found, and dnf could not read"),
         (STORE, {"action": {}}, ""),
-        (STORE, {"refresh": SKIPPED}, ""),
+        (STORE, SKIPPED, ""),
     ],
 )
 def test_upgrade_with_dnf_fails_with_the_cause(look, results, failure):
@@ -150,11 +158,37 @@ def test_upgrade_with_dnf_fails_with_the_cause(look, results, failure):
     ],
 )
 def test_skipped_repository_stops_an_upgrade_unless_its_first_packages_are_new(wanted, new, is_stopped):
-    action = Host("upgrade", STORE, manager="dnf", results={"refresh": SKIPPED}, rolling_packages=wanted)
-    action.run_action = lambda _name, arguments, _environment: {"changed": new in arguments["name"]}
+    action = Host("upgrade", STORE, manager="dnf", results=SKIPPED, rolling_packages=wanted)
+    action.run_action = lambda _name, arguments, *_more: {"changed": new in arguments["name"]}
     assert action.upgrade().get("failed", False) == is_stopped
     # Each installation is followed by a reload.
     assert (action.sent.count("reload"), len(action.lines)) == ((0, 0) if is_stopped else (1, 1))
+
+
+TRIED = ["apt update", "package ['store'] SYSTEMD_OFFLINE ?"]
+
+
+@pytest.mark.parametrize(
+    ("own", "is_dry_run", "tried", "found", "sent"),
+    [
+        ({}, False, {"changed": True}, {"has_updates": True}, TRIED),
+        ({}, False, {"changed": False}, {"has_updates": False}, TRIED),
+        ({}, False, {"skipped": True}, {"has_updates": None}, TRIED),
+        ({}, False, {"failed": True, "msg": "No package secret"}, {"upgrade_failure": "No package ********"}, TRIED),
+        ({}, True, {}, {}, []),
+        ({"has_before_tasks": True}, False, {}, {}, []),
+        ({"checksum": ""}, False, {}, {}, []),
+        ({"maintenance": "restart"}, False, {}, {}, []),
+    ],
+)
+def test_real_upgrade_first_asks_the_package_manager_in_check_mode(own, is_dry_run, tried, found, sent):
+    action = Host("upgrade", STORE, results={"action": tried})
+    action.start["is_dry_run"] = is_dry_run
+    settings = {"maintenance": "upgrade", "packages": ["store"], "checksum": "1", **own}
+    told = action._look_first(
+        settings, own_host.parse(own_host.Look, {**action.variables["__rolling_host"], **settings})
+    )
+    assert (found.items() <= told.items(), bool(told), action.sent) == (True, bool(found), sent)
 
 
 @pytest.mark.parametrize(("last", "is_given_up"), [("state failed/failed", True), ("state active/running", False)])

@@ -181,6 +181,28 @@ def test_run_that_has_begun_a_host_is_stopped_and_not_refused():
     assert "outcome   stopped" in act(CloseWindow, "rolling", said)["msg"]
 
 
+@pytest.mark.parametrize(("can_resume", "names"), [(False, "other"), (True, "redis_tag, other")])
+def test_failback_of_a_rolling_maintenance_asks_for_no_variable_of_its_tasks(can_resume, names):
+    context.CLIARGS.update(extra_vars=("redis_tag=8 other=xhunter2",))
+    ended = act(CloseWindow, "rolling", {"state": {"hosts": ["a"], "moves": [moved()]}, "can_resume": can_resume})
+    assert [it.rpartition("possible secrets: ")[2] for it in ended["msg"] if "possible secrets" in it] == [
+        f"{names}, redis_password"
+    ]
+
+
+def test_history_line_of_a_stopped_run_says_where_and_why_and_how_to_resume():
+    said = {"state": {"hosts": ["a"], "in_hand": ["a"], "moves": [moved(id="1")]}, "failure": "hunter2 is wrong"}
+    act(CloseWindow, "rolling", {**said, "artifact": {"stopped_at": ["a"], "stage": "wait"}, "can_resume": True})
+    move, run = map(json.loads, Path("moves.jsonl").read_text().splitlines())
+    assert ("cause" in move, run["stopped_at"], run["stage"], run["cause"]) == (
+        False,
+        ["a"],
+        "wait",
+        "******** is wrong",
+    )
+    assert run["resume"].startswith("ansible-playbook redis_ha.sentinel.drain")
+
+
 def test_failback_command_keeps_connection_arguments_and_reverses_target():
     Path("hosts").touch()
     Path("pw").touch()

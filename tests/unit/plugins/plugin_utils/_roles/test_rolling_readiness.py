@@ -298,7 +298,7 @@ def test_one_dry_run_lists_the_obstacles_of_the_deployment_and_of_the_hosts() ->
     late, sentinels, replicas, sudo = obstacles(PAIR, looks=looks, not_after="2026-01-01T00:00:00Z")
     assert "past not_after" in late
     assert sentinels.startswith("redis-1, redis-2 cannot be taken down: 1 of 2 Sentinels of shop would be left")
-    assert "Add 1 Sentinel on another host. Or restart the servers by hand" in sentinels
+    assert "Add 1 Sentinel on another host. Or add quorum to waivers: while this host is down, a dead" in sentinels
     assert "set rolling_min_replicas=0. While a host is down, new writes then have no second copy" in replicas
     assert sudo.startswith("On redis-2, restart needs the host")
     assert obstacles({"shop": master(6379, (1, 2), (1, 2, 3))}, min_replicas=0) == []

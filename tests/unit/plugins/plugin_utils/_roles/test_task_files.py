@@ -47,6 +47,8 @@ FILES = {
     "become on an include": ("- {include_tasks: good.yml, become: true}", "rejected", "'become' is not a valid"),
     "a broken import": ("- {import_tasks: broken.yml, when: false}", "rejected", "broken.yml is a playbook"),
     "a broken include": ("- {include_tasks: {file: broken.yml}, when: false}", "warnings", "broken.yml is a playbook"),
+    "a notify": ("- block: [{debug: {}, notify: Restart}]", "rejected", "the playbook has no handlers"),
+    "a notify beside a role": ("- include_role: {name: cordon}\n- {debug: {}, notify: Restart}", "", ""),
     "a missing include": ("- include_tasks: later.yml", "warnings", "later.yml, which was not found"),
     "a missing template": ("- template: {src: redis.j2, dest: /a}", "warnings", "needs redis.j2, which was not found"),
     "a missing file to copy": ("- copy: src=redis.conf dest=/a", "warnings", "needs redis.conf, which was not found"),
@@ -168,6 +170,17 @@ def test_unknown_module_is_only_a_warning_if_it_may_still_be_found(
     options = {"before_tasks": "before.yml" * has_earlier_tasks, "after_tasks": "after.yml"}
     found = examine(options, role, [str(tmp_path)])
     assert (bool(found["rejected"]["after_tasks"]), not found["warnings"]) == (is_rejected, is_rejected)
+
+
+@pytest.mark.parametrize(
+    ("role", "before", "is_rejected"),
+    [("rolling", "debug:", True), ("rolling", "include_role: {name: cordon}", False), ("failover", "debug:", False)],
+)
+def test_notify_may_be_for_an_earlier_role_or_for_the_users_play(role, before, is_rejected, examine, tmp_path):
+    (tmp_path / "before.yml").write_text(f"- {before}")
+    (tmp_path / "after.yml").write_text("- {debug: {}, notify: Restart}")
+    found = examine({"before_tasks": "before.yml", "after_tasks": "after.yml"}, role, [str(tmp_path)])
+    assert (bool(found["rejected"]["after_tasks"]), found["warnings"]) == (is_rejected, [])
 
 
 def test_failure_tasks_are_rejected_only_if_ansible_cannot_load_them(examine, tmp_path):

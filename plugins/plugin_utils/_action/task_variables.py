@@ -1,0 +1,55 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The variables that a user's maintenance tasks are given, and a digest from which a resumed run sees a change.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import re
+import secrets
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from .._guard.catalog import all_names
+from .._guard.inventory import Inventory
+from .._guard.resolver import OptionError
+from .._guard.variables import Variables
+
+_OF_THE_RUN = re.compile(
+    r"(ansible|awx|tower|redis_ha|inventory|role)_.*|__.*|groups|hostvars|vars|omit|play_hosts|playbook_dir|environment"
+)
+"""What says how the run logs in or was started. Mending that must not repeat a finished host."""
+_ROUNDS = 600_000
+"""A variable may be a password, so guessing it from the state file must be slow."""
+
+
+def task_variables(variables: Variables, task_file: str) -> dict[str, Any]:
+    """Return the extra variables, and those of the inventory or the play that the file names.
+
+    Facts and results are left out, because they change with the maintenance itself. So are the collection's options.
+    """
+    named = set(re.findall(r"\w+", Path(task_file).read_text("utf-8", "replace"))) if task_file else set()
+    named -= Inventory(variables.all).set_by_tasks(variables.all["inventory_hostname"]).keys()
+    names = (variables.extra | (named & variables.all.keys())) - (all_names() - {"rolling_packages"})
+    return {name: _value(variables, name) for name in names if not _OF_THE_RUN.fullmatch(name)}
+
+
+def digest(given: Mapping[str, Any], earlier: str) -> str:
+    """Return a salt and the hash of these variables. The salt is that of an ``earlier`` digest, if there is one."""
+    salt = earlier.partition(":")[0] or secrets.token_hex(16)
+    text = json.dumps(sorted(given.items()), default=str)
+    return f"{salt}:{hashlib.pbkdf2_hmac('sha256', text.encode(), salt.encode(), _ROUNDS if given else 1).hex()}"
+
+
+def _value(variables: Variables, name: str) -> Any:
+    try:
+        return variables.value(name)
+    except OptionError:
+        # It may need a fact that the tasks gather.
+        return variables.raw(name)

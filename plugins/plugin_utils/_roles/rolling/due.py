@@ -1,0 +1,79 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which hosts a rolling maintenance has to maintain: those that are not yet as it was asked to leave them.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+
+from ....module_utils._model.abridged import abridged, grouped
+from ..pending_edits import Answer
+from .edits import checksums
+from .look import Look, services_to_restart
+from .state_file import Record, with_checksums
+
+_NOT_KNOWN = "the run cannot tell whether it is up to date"
+
+
+def with_due_hosts(
+    record: Record, looks: Mapping[str, Look], answers: Sequence[Answer], keeps_done: bool
+) -> tuple[Record, list[str]]:
+    """Return the state without the hosts that need nothing, and with finished ones again if they do.
+
+    Also return the plan's lines that say why. With ``keeps_done``, changed tasks repeat no finished host.
+    """
+    # A host that an earlier run has left alone is judged anew.
+    record = replace(record, hosts=(*record.hosts, *record.skipped), skipped=())
+    revised, again = _with_changes(record, looks, answers, record.done if keeps_done else ())
+    asked = {host: it for host, it in looks.items() if it.has_asked_packages and host not in record.in_hand}
+    due = {host: why_due(look) for host, look in asked.items()}
+    # Where the host has told, that counts. Only otherwise does a changed rolling_packages repeat a finished host.
+    again = {host: why for host, why in again.items() if due.get(host, _NOT_KNOWN) == _NOT_KNOWN}
+    again |= {host: due[host] for host in record.done if due.get(host, "") not in ("", _NOT_KNOWN)}
+    done = [host for host in record.done if host not in again]
+    skipped = [host for host in record.hosts if due.get(host) == "" and host not in done]
+    reasons = [(host, f"is maintained again, because {why}") for host, why in again.items()]
+    reasons += [(host, f"is due, because {why}") for host, why in due.items() if why and host not in record.done]
+    reasons += [(host, "is left alone, because it is up to date") for host in skipped]
+    hosts = tuple(host for host in record.hosts if host not in skipped)
+    lines = [f"{abridged(them)}: {reason}" for reason, them in grouped(reasons).items()]
+    return replace(revised, hosts=hosts, done=tuple(done), skipped=tuple(skipped)), lines
+
+
+def why_due(look: Look) -> str:
+    """Return why an upgrade has work to do on a host whose package manager was asked; empty if it has none."""
+    if look.has_updates:
+        return "a package is missing or has a newer version"
+    pids = [look.containers[it].server_pid if it in look.containers else str(it.pid) for it in look.servers]
+    if set(pids) & set(look.facts.stale) or set(services_to_restart(look)) & set(look.facts.outdated):
+        return "a server runs a program or library that has been replaced"
+    return "" if look.has_updates is False and set(pids) <= set(look.facts.current) else _NOT_KNOWN
+
+
+def _with_changes(
+    record: Record, looks: Mapping[str, Look], answers: Sequence[Answer], kept: Sequence[str]
+) -> tuple[Record, dict[str, str]]:
+    """Return the state with what each host is given now, and the finished hosts that were given something else.
+
+    redis.conf counts only for ``restart`` and ``reboot``, because other maintenance tasks may edit it themselves.
+    """
+    compared = {host: look for host, look in looks.items() if host not in kept}
+    if record.maintenance in ("restart", "reboot"):
+        changed, now = "its configuration", checksums(answers)
+    else:
+        changed = "rolling_packages" if record.maintenance == "upgrade" else "the task file"
+        now = {f"{host}:/": it.checksum for host, it in compared.items() if it.checksum}
+    revised = with_checksums(record, now)
+    again = {host: f"{changed} has changed" for host in record.done if host not in revised.done}
+    digests = {host: it.digest for host, it in compared.items() if it.digest}
+    # An earlier release has stored no digest.
+    others = (
+        host for host in revised.done if host in digests and record.digests.get(host) not in (None, digests[host])
+    )
+    again |= dict.fromkeys(others, "the variables of its tasks have changed")
+    return replace(revised, digests={**record.digests, **digests}), again

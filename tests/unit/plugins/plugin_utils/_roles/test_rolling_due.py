@@ -1,0 +1,116 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A host is maintained if it is not yet as asked, and only then."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.due import with_due_hosts
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.look import Look, questions
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.plan import plan
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import Record
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window
+from unit.plugins.plugin_utils._roles.test_rolling import asked, master
+from unit.plugins.plugin_utils._roles.test_rolling_packages import OWNED
+from unit.plugins.plugin_utils._roles.test_rolling_readiness import BOTH, NODE, SITE, look_at, units
+
+CURRENT = "current 11\ncurrent 22\n"
+ASKED = {"maintenance": "upgrade", "has_default_packages": True, "has_asked_packages": True, "has_updates": False}
+NEW, REPLACED = (
+    "a package is missing or has a newer version",
+    "a server runs a program or library that has been replaced",
+)
+FINISHED = {"done": (BOTH,), "checksums": {f"{BOTH}:/": "1"}}
+
+
+def look(host=BOTH, facts=CURRENT, **own):
+    return look_at(host, {**ASKED, "checksum": "1", **own}, units("a", "b", more=OWNED + facts))
+
+
+@pytest.mark.parametrize(
+    ("stored", "seen", "ends", "line"),
+    [
+        ({}, look(), "skipped", "is left alone, because it is up to date"),
+        ({}, look(has_updates=True), "due", f"is due, because {NEW}"),
+        ({}, look(facts="current 11\nstale 22\n"), "due", f"is due, because {REPLACED}"),
+        ({}, look(facts=f"{CURRENT}outdated a\n"), "due", f"is due, because {REPLACED}"),
+        ({}, look(facts=f"{CURRENT}stale 33\n"), "skipped", "is left alone"),
+        ({}, look(facts="current 11\n"), "due", "is due, because the run cannot tell"),
+        ({}, look(has_updates=None), "due", "is due, because the run cannot tell"),
+        ({}, look(server={"pid": 0}), "due", "is due, because the run cannot tell"),
+        ({}, look(has_asked_packages=False), "due", ""),
+        ({"in_hand": (BOTH,)}, look(), "due", ""),
+        ({"hosts": (), "skipped": (BOTH,)}, look(has_updates=True), "due", "is due"),
+        ({"hosts": (), "skipped": (BOTH,)}, look(has_asked_packages=False), "due", ""),
+        (FINISHED, look(), "done", ""),
+        (FINISHED, look(has_updates=None), "done", ""),
+        (FINISHED, look(has_updates=True), "due", f"is maintained again, because {NEW}"),
+        (FINISHED, look(checksum="2"), "done", ""),
+        (FINISHED, look(checksum="2", has_updates=None), "due", "again, because rolling_packages has changed"),
+        (FINISHED, look(checksum="2", has_asked_packages=False), "due", "again, because rolling_packages has changed"),
+    ],
+)
+def test_upgrade_maintains_only_a_host_that_is_due(stored, seen, ends, line):
+    record = Record(**{"maintenance": "upgrade", "hosts": (BOTH,), **stored})
+    record, lines = with_due_hosts(record, {BOTH: parse(Look, seen)}, (), keeps_done=False)
+    assert (record.hosts, record.done, record.skipped) == tuple(
+        (BOTH,) * it for it in (ends != "skipped", ends == "done", ends == "skipped")
+    )
+    assert [line in it for it in lines] == [True] * bool(line)
+
+
+@pytest.mark.parametrize(
+    ("digests", "keeps_done", "is_repeated"),
+    [({BOTH: "s:1"}, False, False), ({BOTH: "s:0"}, False, True), ({BOTH: "s:0"}, True, False), ({}, False, False)],
+    ids=["the same", "changed", "with new hosts", "of an earlier release"],
+)
+def test_finished_host_is_repeated_if_the_variables_of_its_tasks_have_changed(digests, keeps_done, is_repeated):
+    looks = {BOTH: parse(Look, {"maintenance": "/a.yml", "digest": "s:1"})}
+    record, lines = with_due_hosts(Record("/a.yml", (BOTH,), (BOTH,), digests=digests), looks, (), keeps_done)
+    assert lines == [f"{BOTH}: is maintained again, because the variables of its tasks have changed"] * is_repeated
+    assert (bool(record.done), record.digests[BOTH]) == (not is_repeated, "s:0" if keeps_done else "s:1")
+
+
+def test_master_stays_if_its_host_is_up_to_date_and_the_stopped_run_resumes_with_the_same_hosts():
+    given = {"maintenance": "upgrade", "wanted": [NODE, BOTH]}
+    found = plan(asked(SITE, looks={NODE: look(NODE), BOTH: look(has_updates=True)}, **given))
+    assert (found["refusal"], found["order"], found["hosts"]) == ("", [BOTH], [BOTH])
+    resumed = plan(asked(SITE, state=found["state"], **given))
+    assert (resumed["refusal"], set(resumed["wanted"])) == ("", {NODE, BOTH})
+    assert resumed["lines"][0].startswith("resumes")
+
+
+def test_run_with_nothing_to_install_is_unchanged():
+    found = plan(asked(SITE, looks={BOTH: look()}, maintenance="upgrade", wanted=[BOTH]))
+    verdict = judge(read_window({"role": "rolling", "state": found["state"]}))
+    assert (found["order"], verdict.outcome) == ([], "unchanged")
+    assert verdict.headline == f"Up to date, and left alone: {BOTH}. No master was moved."
+
+
+@pytest.mark.parametrize("has_begun", [False, True])
+def test_upgrade_that_would_fail_is_refused_unless_a_stopped_run_has_left_a_host_unfinished(has_begun):
+    given = {"maintenance": "upgrade", "wanted": [NODE, BOTH]}
+    state = {**plan(asked(SITE, **given))["state"], "in_hand": [NODE] * has_begun}
+    found = plan(asked(SITE, looks={BOTH: look(has_updates=None, upgrade_failure="404.")}, state=state, **given))
+    said = f"On {BOTH}, the upgrade cannot be done: 404."
+    assert (said in found["refusal"], said in found["notes"]) == (not has_begun, has_begun)
+
+
+@pytest.mark.parametrize(
+    ("server", "owners"),
+    [({"pid": 0}, ["redis-server", "redis-sentinel"]), ({"pid": 0, "package": "a"}, ["a"]), ({}, [])],
+)
+def test_stopped_server_whose_package_no_run_has_noted_has_that_of_its_service(server, owners):
+    stopped = parse(Look, look_at(BOTH, {**ASKED, "server": server}, {}))
+    assert questions(stopped, stopped)["owners"] == owners
+
+
+@pytest.mark.parametrize("watched_by", [(1,), (1, 2), (1, 4, 5)])
+def test_waiver_quorum_lets_one_sentinel_at_a_time_go_down(watched_by):
+    site = {"shop": master(6379, (1, 2, 3), watched_by, quorum=len(watched_by))}
+    assert plan(asked(site, serial=3))["refusal"]
+    waived = plan(asked(site, serial=3, waivers=["quorum"]))
+    assert (waived["refusal"], "redis-1" in waived["order"]) == ("", True)
+    assert all(len({f"redis-{it}" for it in watched_by} & set(batch)) <= 1 for batch in waived["batches"])
