@@ -73,12 +73,9 @@ def with_fitting_remedies(result: dict[str, Any], context: ModuleContext) -> dic
         return {**result, "msg": message, "remedy": _BUILD_IMAGE}
     for general, sentence in _consents(str(result), context):
         result = _replaced(result, general, sentence)
-    fitting = dict(_fitting_sentences(str(result), context))
-    for general, sentence in fitting.items():
+    for general, sentence in dict(_fitting_sentences(str(result), context)).items():
         result = _replaced(result, general, sentence)
-    # Released roles have this key in the result of their checks.
-    has_hints = fitting and context.reads_variables and "checks" in result
-    return {**result, "hints": list(fitting.values())} if has_hints else result
+    return result
 
 
 def _fitting_sentences(text: str, context: ModuleContext) -> Iterator[tuple[str, str]]:

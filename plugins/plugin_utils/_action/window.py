@@ -102,8 +102,8 @@ class WindowAction(ActionBase):
         return evaluate(self._templar, self.variables.get(name))
 
     def awx_variable(self, name: str) -> Any:
-        """Return the job variable ``awx_NAME``, or the older ``tower_NAME``; ``None`` outside AWX."""
-        return self.variables.get(f"awx_{name}") or self.variables.get(f"tower_{name}")
+        """Return the job variable ``awx_NAME``; ``None`` outside AWX."""
+        return self.variables.get(f"awx_{name}")
 
     @functools.cached_property
     def author(self) -> Author:

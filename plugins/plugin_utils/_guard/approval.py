@@ -147,7 +147,7 @@ def _is_first_window_of_workflow_job(resolver: Resolver) -> bool:
     second role to its plan would stop the job halfway.
     """
     variables = resolver.variables.all
-    if not (variables.get("awx_workflow_job_id") or variables.get("tower_workflow_job_id")):
+    if not variables.get("awx_workflow_job_id"):
         return False
     hosts = (CONTROLLER, *variables["groups"]["all"])
     return not any(_RESULT_OF_A_WINDOW in variables["hostvars"].raw_get(host) for host in hosts)

@@ -11,7 +11,7 @@
       confirm needs an interactive terminal, and there is none where AWX or ansible-runner runs the playbook. {{ __window_so_far }}
       Leave confirm out. In AWX, put an approval node before the job.
   # AWX and ansible-runner have a pseudo-terminal, too. So a terminal does not show that somebody can answer.
-  when: awx_job_id is defined or tower_job_id is defined or lookup('ansible.builtin.env', 'AWX_ISOLATED_DATA_DIR') | length > 0
+  when: awx_job_id is defined or lookup('ansible.builtin.env', 'AWX_ISOLATED_DATA_DIR') | length > 0
 
 - name: Ask for confirmation
   ansible.builtin.pause:

@@ -18,7 +18,7 @@ from dataclasses import dataclass, replace
 from ....module_utils._model.abridged import abridged
 from ..._records.health import Health
 from ..._records.parser import parse
-from .order import MasterGroup
+from .groups import MasterGroup
 from .state_file import Record
 
 FIT_REPLICAS = "fit_replicas"

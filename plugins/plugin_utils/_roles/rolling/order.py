@@ -13,8 +13,6 @@ from collections.abc import Collection, Iterable, Sequence
 from .groups import MasterGroup, masters_on
 from .takedown import takedown_refusal
 
-__all__ = ["MasterGroup", "batches", "expected", "shared_machine_obstacles", "targets"]
-
 
 def batches(
     groups: Sequence[MasterGroup], wanted: Sequence[str], serial: int, min_replicas: int, first: Sequence[str] = ()
