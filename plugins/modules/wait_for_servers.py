@@ -129,8 +129,8 @@ progress:
   sample: []
 error:
   description:
-    - V(servers_stalled) if there was no progress for O(stall_timeout), V(servers_timeout) if O(timeout) expired, or
-      another code from docs/reference/errors.md. Null on success.
+    - V(servers_stalled) if there was no progress for O(stall_timeout), or three starts of a node did not last.
+      V(servers_timeout) if O(timeout) expired, or another code from docs/reference/errors.md. Null on success.
   returned: always
   type: str
   sample: servers_stalled

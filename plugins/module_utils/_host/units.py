@@ -44,7 +44,6 @@ class Units:
     def __init__(self, machine: Machine) -> None:
         self._machine = machine
         self._known: Dict[str, Properties] = {}
-        self._has_systemd = machine.may("/run/systemd/system")
 
     def __getitem__(self, name: str) -> Properties:
         self.load([name])
@@ -60,8 +59,11 @@ class Units:
             self._known.update(zip(batch, shown + [{}] * len(batch)))
 
     def show(self, *patterns: str) -> List[Properties]:
-        out = self._machine.ask("systemctl", "show", "-p", _PROPERTIES, "--", *patterns) if self._has_systemd else ""
-        blocks = filter(None, out.strip().split("\n\n"))
+        answer = self._machine.run("systemctl", "show", "-p", _PROPERTIES, "--", *patterns)
+        # A host may have the program, but another init system.
+        if answer.status and self._machine.may("/run/systemd/system"):
+            self._machine.note_failure("systemctl show", answer)
+        blocks = filter(None, answer.out.strip().split("\n\n"))
         return [dict(line.partition("=")[::2] for line in block.splitlines()) for block in blocks]
 
     def starts_at_boot(self, name: str) -> bool:

@@ -72,11 +72,11 @@ def _unit_standing(unit: Properties) -> Dict[str, Any]:
     if not unit:
         return {}
     return {
-        "state": f"{unit['ActiveState']}/{unit['SubState']}",
+        "state": f"{unit.get('ActiveState', '')}/{unit.get('SubState', '')}",
         "result": unit.get("Result"),
         "job": bool(unit.get("Job")),
         # A condition that was never checked has no time.
-        "skipped": unit["ConditionResult"] == "no" and unit["ConditionTimestampMonotonic"] != "0",
+        "skipped": unit.get("ConditionResult") == "no" and unit.get("ConditionTimestampMonotonic") != "0",
     }
 
 

@@ -43,6 +43,11 @@ module.exit_json(changed=True)
 """
 # Keeps the role away from this machine's own systemd. What depends on real units is tested on real hosts.
 _SYSTEMCTL = """#!/bin/sh
+if [ "$1" = show ] && [ $# -gt 5 ]; then
+    shift 4
+    for name; do "$0" show -p all -- "$name" && echo; done
+    exit
+fi
 for name; do :; done
 services=${{LAB_SERVICES:-redis-server redis-sentinel}}
 case " $services " in
