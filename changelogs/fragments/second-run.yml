@@ -8,6 +8,7 @@ breaking_changes:
     rolling - a task file with a ``notify`` is refused unless a task includes a role, because no other handler can
     answer it. Put the task and its handler into a role.
 minor_changes:
+  - rolling - if a container has got another image, the summary names both.
   - rolling - with the waiver ``quorum``, a host may go down although too few Sentinels are left to fail over.
   - rolling - a resumed run repeats a finished host if the variables of your tasks have changed.
   - >-

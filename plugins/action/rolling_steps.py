@@ -52,7 +52,8 @@ class ActionModule(OwnHostAction):
     def work(self) -> dict[str, Any]:
         """Run the requested steps, or return the result that another host of the batch has got."""
         wanted, self._module_warnings_and_diff = list(self._task.args["steps"]), {}
-        if on_own_host := {"look": self.look, "upgrade": self.upgrade, "restart": self.restart}.get(wanted[0]):
+        own_steps = {"look": self.look, "upgrade": self.upgrade, "restart": self.restart, "images": self.images}
+        if on_own_host := own_steps.get(wanted[0]):
             return on_own_host()
         path = Path(constants.DEFAULT_LOCAL_TMP, f"redis_ha_batch_{self.start['began_s']}")
         kept = json.loads(path.read_text("utf-8")) if path.exists() else {}
@@ -81,6 +82,7 @@ class ActionModule(OwnHostAction):
         hosts = {host: self.variables["hostvars"].raw_get(host) for host in progress.batch.hosts}
         restarts = {host: parse(Restart, it.get("__rolling_restart")) for host, it in hosts.items()}
         whys = [parse(Why, it.get("__rolling_why")) for it in hosts.values()]
+        seen = [it.get("__rolling_images", {}).get(str(self.start["began_s"]), {}) for it in hosts.values()]
         steps = self._steps = Steps(
             progress,
             self.options,
@@ -90,6 +92,7 @@ class ActionModule(OwnHostAction):
             self.terminal.show_lines,
             now=lambda: in_utc(time.time()),
             restarts={host: it for host, it in restarts.items() if it.run_began_s == str(self.start["began_s"])},
+            images={server: image for it in seen for server, image in it.items()},
             whys=[it for it in whys if it.run_began_s == str(self.start["began_s"])],
         )
         lost = [host for host in hosts if host not in self.variables["ansible_play_batch"]]

@@ -91,6 +91,8 @@ def describe(machine: Machine, processes: Processes, container: Inspected) -> Di
     return {
         "container": container["container"],
         "id": container["Id"],
+        "image": container["Config"].get("Image"),
+        "image_id": container.get("Image"),
         "pid": str(container["State"]["Pid"]),
         "network": host_config.get("NetworkMode"),
         "removes": host_config.get("AutoRemove"),

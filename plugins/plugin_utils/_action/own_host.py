@@ -174,6 +174,10 @@ class OwnHostAction(WindowAction):
         told = Restart(told.run_began_s, look.has_default_services, old_versions, look.facts.installed, told.dependents)
         return {"changed": bool(services), **asdict(told)}
 
+    def images(self) -> dict[str, Any]:
+        """Return the image of each server in a container, under the run's start, because the result outlives the run."""
+        return {str(self.start["began_s"]): parse(Look, self._ask_host({}, self._planned)).images}
+
     def await_start(self, down_since_s: float) -> dict[str, Any]:
         """Wait while systemd is starting a server of the host, and return the fields of a ``Why``."""
         is_told = False

@@ -74,6 +74,8 @@ class Window:
     maintenance: str = ""
     packages: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     installed: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    old_images: Mapping[str, str] = field(default_factory=dict)
+    images: Mapping[str, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -150,7 +152,7 @@ def read_window(description: Result, master_name: str = "", check_mode: bool = F
         servers=tuple(parse(Outcome, row) for row in state.get("servers") or ()),
         has_unsure_roles=bool(state.get("has_unsure_roles")),
         maintenance=state.get("maintenance") or "",
-        **{key: state.get(key) or {} for key in ("packages", "installed")},
+        **{key: state.get(key) or {} for key in ("packages", "installed", "old_images", "images")},
     )
 
 
@@ -230,6 +232,7 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
         _count(moves, window) if moves or not window.failure or window.is_open_ended else _reason(window),
         *cost(moves, is_open_ended, window.has_unsure_roles),
         *packages.sentences(window.packages, window.installed, window.done),
+        *servers.image_sentences(window.servers, window.old_images, window.images),
         *servers.sentences(window.servers, window.done, _nodes_in_visits(window, "restarted_elsewhere")),
         servers.unlike_builds(window.servers, window.done)
         or packages.unlike_versions(versions, (*window.done, *window.skipped))

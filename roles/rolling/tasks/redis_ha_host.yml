@@ -83,11 +83,12 @@
       register: __rolling_visit
 
     # If a server is late, redis_ha_late.yml asks its host why and finishes the wait, before it goes on to your tasks.
+    # That file also asks a host with containers for their images.
     - name: Go on to rolling_after_tasks
-      ansible.builtin.include_tasks: redis_ha_{{ 'late' if __rolling_visit.is_late | default(false) else 'hook' }}.yml
+      ansible.builtin.include_tasks: redis_ha_{{ 'late' if __rolling_visit.is_late | default(false) or __rolling_has_containers else 'hook' }}.yml
       vars:
         __rolling_stage: after
-      when: __rolling_visit.is_late or __rolling_options.after_tasks | length > 0
+      when: __rolling_visit.is_late or __rolling_has_containers or __rolling_options.after_tasks | length > 0
 
     - name: Note which servers were restarted, and check that the replicas can take over
       redis_ha.sentinel.rolling_steps:

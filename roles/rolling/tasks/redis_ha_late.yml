@@ -7,6 +7,7 @@
   redis_ha.sentinel.rolling_steps:
     steps: [await_start]
   become: true
+  when: __rolling_visit.is_late
   register: __rolling_why
   ignore_errors: true
   ignore_unreachable: true
@@ -17,7 +18,16 @@
   throttle: 1
   delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
+  when: __rolling_visit.is_late
   register: __rolling_visit
+
+- name: Note which images the containers run
+  redis_ha.sentinel.rolling_steps:
+    steps: [images]
+  become: true
+  when: __rolling_has_containers
+  register: __rolling_images
+  ignore_errors: true
 
 - name: Go on to rolling_after_tasks
   ansible.builtin.include_tasks: redis_ha_hook.yml

@@ -59,6 +59,7 @@ __rolling_servers:
   servers: "{{ __rolling_plan.servers[inventory_hostname] }}"
   unmatched_pids: "{{ __rolling_plan.unmatched_pids }}"
 __rolling_old_dependents: "{{ __rolling_plan.state.dependents[inventory_hostname] | default([]) }}"
+__rolling_has_containers: "{{ __rolling_host.facts.container | default([]) | length > 0 }}"
 __rolling_old_versions: "{{ __rolling_plan.state.packages[inventory_hostname] | default({}) }}"
 
 # The calls of redis_ha_pending_edits.sh that the last step has asked for.

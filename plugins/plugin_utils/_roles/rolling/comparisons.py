@@ -54,6 +54,7 @@ def prove(turn: Turn) -> None:
     turn.record = record = replace(
         record,
         servers=servers.after(record.servers, running),
+        images={**record.images, **turn.images},
         packages={**record.packages, **{host: it.old_versions for host, it in upgrades.items()}},
         installed={**record.installed, **{host: it.new_versions for host, it in upgrades.items()}},
     )

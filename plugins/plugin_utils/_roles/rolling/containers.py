@@ -59,6 +59,8 @@ class Container:
 
     container: str
     id: str
+    image: str
+    image_id: str
     pid: str
     network: str
     starts_at_boot: bool

@@ -192,6 +192,14 @@ class Look:
             if it
         }
 
+    @property
+    def images(self) -> dict[str, str]:
+        """Return the image of each server that runs in a container, with the start of its id, because a tag can move."""
+        return {
+            server.address: f"{it.image} ({it.image_id.rpartition(':')[2][:12]})"
+            for server, it in self.containers.items()
+        }
+
     def file_of(self, server: Server) -> str:
         """Return where the host has this server's configuration file; empty if that is not known."""
         return source_of(server.config_file, self.containers[server].mount if server in self.containers else None)

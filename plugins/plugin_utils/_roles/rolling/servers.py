@@ -104,6 +104,16 @@ def _by_verdict(outcomes: Iterable[Outcome], done: Collection[str]) -> list[str]
     return [f"{verdict}: {counted(len(them), 'server')} on {abridged(dict.fromkeys(it.host for it in them))}."]
 
 
+def image_sentences(outcomes: Iterable[Outcome], old: Mapping[str, str], new: Mapping[str, str]) -> list[str]:
+    """Say on which hosts a server runs another image than before. ``old`` and ``new`` have them by address."""
+    changed = ((it.host, (old.get(it.address), new.get(it.address))) for it in outcomes)
+    return [
+        f"On {abridged(dict.fromkeys(hosts))}: the image is now {now}, instead of {before}."
+        for (before, now), hosts in grouped(changed).items()
+        if before and now and before != now
+    ]
+
+
 def unlike_builds(outcomes: Iterable[Outcome], done: Collection[str]) -> str:
     """Return a warning if the servers on the ``done`` hosts do not all run one build; otherwise an empty text."""
     builds = grouped((it.host, (it.version, it.build_id)) for it in outcomes if it.host in done and it.build_id)

@@ -84,6 +84,7 @@ class Record:
         servers: Whether each server on the hosts that were begun has been restarted, and its versions.
         units: Address of a server -> its own unit of systemd, or its container. A server that is stopped no longer shows that.
         owners: Address of a server -> the package of its program. ``config_files`` has its file.
+        old_images: Address of a server in a container -> its image before the maintenance. ``images`` has that after it.
         packages: Host -> the version of each package before the upgrade. ``installed`` has those after it.
         saving: Address of a node -> whether it could write to its ``dir`` and ``rewrite`` its file before its maintenance.
             Release 2.0.0 also noted ``appendonly`` and ``save`` here.
@@ -117,6 +118,8 @@ class Record:
     units: Mapping[str, str] = field(default_factory=dict)
     owners: Mapping[str, str] = field(default_factory=dict)
     config_files: Mapping[str, str] = field(default_factory=dict)
+    old_images: Mapping[str, str] = field(default_factory=dict)
+    images: Mapping[str, str] = field(default_factory=dict)
     packages: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     installed: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     saving: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
@@ -334,6 +337,10 @@ def with_looks(record: Record, looks: Mapping[str, Look]) -> Record:
         config_files={
             **record.config_files,
             **{it.address: file for look, it in servers if (file := look.file_of(it))},
+        },
+        old_images={
+            **{server: it for look in looks.values() for server, it in look.images.items()},
+            **record.old_images,
         },
         packages={**record.packages, **{host: it for host, it in versions.items() if it}},
     )

@@ -84,6 +84,7 @@ class Turn:
         show: Prints lines.
         now: The time in UTC.
         restarts: What the restart of the services has told, by host.
+        images: The image of each server in a container on the hosts, after their maintenance.
         whys: What each host has last shown about its servers that are not back.
         shown_moves: The switchovers whose results a drain has printed so far.
         answers: The results of the calls that the last task has asked for.
@@ -98,6 +99,7 @@ class Turn:
     show: Callable[[list[str]], None]
     now: Callable[[], str]
     restarts: Mapping[str, Restart] = field(default_factory=dict)
+    images: Mapping[str, str] = field(default_factory=dict)
     whys: Sequence[Why] = ()
     shown_moves: list[Move] = field(default_factory=list)
     answers: Sequence[Answer] = ()

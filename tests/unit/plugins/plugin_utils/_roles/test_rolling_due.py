@@ -114,3 +114,11 @@ def test_waiver_quorum_lets_one_sentinel_at_a_time_go_down(watched_by):
     waived = plan(asked(site, serial=3, waivers=["quorum"]))
     assert (waived["refusal"], "redis-1" in waived["order"]) == ("", True)
     assert all(len({f"redis-{it}" for it in watched_by} & set(batch)) <= 1 for batch in waived["batches"])
+
+
+def test_summary_names_an_image_only_where_it_was_seen_to_change():
+    rows = [{"address": f"{host}:{port}", "host": host} for host in "abc" for port in (1, 2)]
+    state = {"hosts": list("abc"), "servers": rows, "old_images": {it["address"]: "redis:7 (1)" for it in rows}}
+    state["images"] = {"a:1": "redis:8 (2)", "a:2": "redis:8 (2)", "b:1": "redis:7 (1)"}
+    sentences = judge(read_window({"role": "rolling", "state": state})).sentences
+    assert [it for it in sentences if "image" in it] == ["On a: the image is now redis:8 (2), instead of redis:7 (1)."]
