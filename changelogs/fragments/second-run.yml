@@ -16,6 +16,7 @@ minor_changes:
     maintenance that Ansible cuts short now gets such a line too.
   - examples - ``patch.yml`` uses the rolling ``upgrade``, and then reboots the hosts that need it.
 bugfixes:
+  - rolling - from Redis 7.0 on, a changed setting draws no warning about ``CONFIG SET`` if no node has run that.
   - rolling - an ``upgrade`` that the package manager rejects is refused before any master moves.
   - rolling - ``upgrade`` notices a repository that dnf5 cannot read.
   - rolling - an ``upgrade`` that 1.8 has left with all servers of a host down is resumed.

@@ -161,7 +161,10 @@ def test_run_with_a_misspelt_key_fails_and_names_it():
 def test_rolling_role_names_every_step_and_no_other():
     named = set(", ".join(re.findall(r"steps: \[(.*)\]", ROLLING_TASKS)).split(", "))
     steps = set(STEPS)
-    assert (named - {"look", "upgrade", "restart", "await_start", "explain", "stop"}, set(ALWAYS) - steps) == (
+    assert (
+        named - {"look", "upgrade", "restart", "images", "await_start", "explain", "stop"},
+        set(ALWAYS) - steps,
+    ) == (
         steps,
         set(),
     )

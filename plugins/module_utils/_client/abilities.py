@@ -76,7 +76,9 @@ def _of_nodes(
     called = {name: count for name, count in calls.items() if name not in OF_THE_SERVERS}
     # The master's clients come to a replica when it takes over.
     clients = [row for use in uses.values() for row in use.clients]
-    return {str(it.address): _of_node(pool, it, called, clients) for it in own}, called
+    # Before Redis 7.0, all subcommands count as one.
+    of_fellows = {"settings_at_run_time": [name for name in ("config|set", "config") if calls[name]]}
+    return {str(it.address): {**_of_node(pool, it, called, clients), **of_fellows} for it in own}, called
 
 
 def _use(pool: ConnectionPool, address: Address, with_clients: bool) -> _Use:

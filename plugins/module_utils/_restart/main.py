@@ -121,7 +121,8 @@ def _failure(pool: ConnectionPool, snapshot: Snapshot, node: str, found: Return)
         if possible_writes(pool.node(parse_address(node)), ["info"]):
             text = f"{text.replace('took', 'may have taken')}: it refuses COMMAND INFO, which tells reads from writes"
     if found == Return.HELD:
-        text, remedy = f"{text}. It is held, so that no resync erases them", hold_remedy(snapshot)
+        price = "End the hold soon: it keeps a failover from finishing, which can lose further writes"
+        text, remedy = f"{text}. It is held, so that no resync erases them. {price}", hold_remedy(snapshot)
     else:
         text, remedy = f"{text}. It could not be held", hold_before_demotion(snapshot, [parse_address(node)])
     return {"failed": True, "settled": False, "error": "node_held", "msg": f"{text}.", "remedy": remedy}

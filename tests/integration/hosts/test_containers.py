@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import re
 
 import pytest
 from integration.hosts.test_second_master import no_write_is_lost
@@ -170,3 +171,4 @@ def test_task_file_of_the_guide_changes_the_image_of_a_compose_project(workspace
         )
         assert run.succeeded, run.stdout
         assert site.a.run("docker inspect -f '{{.Config.Image}}' node sentinel").split() == ["localhost/redis:2"] * 2
+        assert re.search(r"On redis-a: the image is now localhost/redis:2 \(\w+\), instead of \S+redis:1 ", run.stdout)

@@ -52,6 +52,7 @@ def run_play(workspace: Workspace, deployment: Deployment, folder: Path, play: s
         run = workspace.run_typed(command, inventory=inventory, folder=folder, environment=environment)
     assert run.succeeded, run.stdout
     assert sorted(restarter.restarted) == list(HOSTS)
+    assert "set only with CONFIG SET" not in run.stdout or deployment.server.version < (7,)
     return run
 
 

@@ -88,7 +88,10 @@ def check_takeover(turn: Turn) -> None:
     tolerated = [it.address for it in blockers] if FIT_REPLICAS in batch.waivers else record.blocked_before
     failure, warnings = judge_batch(groups, blockers, batch.hosts, later_hosts, tolerated, record.masters.values())
     first = (it for it in groups if it.master_on(later_hosts) and not it.on(record.done))
-    turn.show(warnings or other_settings(health, [node.address for it in first for node in it.on(batch.hosts)]))
+    nodes = (node.address for it in first for node in it.on(batch.hosts))
+    # Unless another node has run CONFIG SET, a new value is the user's edit, and no loss.
+    doubted = [it for it in nodes if now.abilities.get(it, {}).get("settings_at_run_time", True)]
+    turn.show(warnings or other_settings(health, doubted))
     _stop_if_harmed(turn, failure)
     looked_at = [node for it in groups for node in it.nodes if node.address in record.saving]
     turn.progress.calls = tuple(calls("look", looked_at, batch.hosts))

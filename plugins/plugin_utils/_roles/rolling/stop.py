@@ -70,7 +70,10 @@ def _cause(turn: Turn) -> str:
     causes = "".join(f"{cause}\n" for why in turn.whys for cause in why.causes)
     is_explained = turn.progress.stage == "wait" and any(why.down for why in turn.whys)
     # If a node has taken writes as a second master, the wait's message is no guess, and says how to keep them.
-    if is_explained and "second_masters" not in turn.progress.doubts:
+    if "second_masters" in turn.progress.doubts:
+        # The log of a held node shows only the hold, as a refused login.
+        causes *= is_explained
+    elif is_explained:
         return causes + "".join(f"{advice} " for advice in boot_advice(turn))
     return f"{causes}{turn.progress.failure.strip().rstrip('.')}. "
 
