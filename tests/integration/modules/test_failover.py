@@ -30,6 +30,12 @@ def move(deployment: Deployment) -> dict[str, Any]:
     return run_in_subprocess("failover", sentinels=deployment.sentinel_addresses[:1], master_name="mymaster")
 
 
+@pytest.mark.timed
+def test_switchover_of_a_redis_6_2_that_can_pause_loses_no_acknowledged_write() -> None:
+    """Only conda-forge has that version, and `make test` must not need it."""
+    test_switchover_under_load_loses_no_acknowledged_write("redis-6.2.6")
+
+
 @pytest.mark.parametrize("server", specs_to_test(*known_specs()))
 @pytest.mark.timed
 @pytest.mark.smoke

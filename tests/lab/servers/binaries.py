@@ -92,7 +92,7 @@ def known_specs() -> tuple[str, ...]:
 
 
 def conda_forge_specs() -> tuple[str, ...]:
-    """The servers that only `make matrix` tests. Only conda-forge has them."""
+    """The servers that only conda-forge has. `make matrix` tests them, and `make test-all` also Redis 6.2.6."""
     return tuple(source.key for source in _FURTHER_SOURCES)
 
 

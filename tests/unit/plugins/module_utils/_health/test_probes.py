@@ -80,6 +80,7 @@ class NodeScript:
             "PFCOUNT": lambda _words: self._count(),
             "ACL DRYRUN": self._dry_run,
             "CONFIG GET": lambda words: [words[2], self.settings[words[2]]] if words[2] in self.settings else [],
+            "COMMAND INFO": lambda words: [[name.lower()] for name in words[2:]],
             "CONFIG REWRITE": lambda _words: self.rewrite,
         }
         for start, answer in answers.items():
