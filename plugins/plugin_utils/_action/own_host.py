@@ -163,14 +163,16 @@ class OwnHostAction(WindowAction):
         # Those that run now were not stopped by the user's tasks.
         dependents = (*self.value_of("__rolling_old_dependents"), *dependents_of(look, services))
         told = Restart(str(self.start["began_s"]), False, {}, {}, tuple(dict.fromkeys(dependents)))
+        # Ansible prints every key of a failed result.
+        for_resuming = {"run_began_s": told.run_began_s, "dependents": told.dependents} if dependents else {}
         for name in services:
             self.terminal.show(f"{host}: restarts {in_words(name)}")
             # A restart spreads to the units that are part of the service, but systemctl does not wait for those.
             awaited = units if name == services[-1] else []
             if cause := self._restart(name, look, awaited, name in new):
-                return {"failed": True, "msg": cause, **asdict(told)}
+                return {"failed": True, "msg": cause, **for_resuming}
         if cause := next(filter(None, map(self._start, told.dependents)), ""):
-            return {"failed": True, "msg": cause, **asdict(told)}
+            return {"failed": True, "msg": cause, **for_resuming}
         told = Restart(told.run_began_s, look.has_default_services, old_versions, look.facts.installed, told.dependents)
         return {"changed": bool(services), **asdict(told)}
 
