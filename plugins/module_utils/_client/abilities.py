@@ -21,7 +21,7 @@ from .._model.address import Address
 from .._model.errors import ReplyError, ServerError
 from .._model.failover_commands import FAILOVER_COMMANDS
 from .._model.identity import own_nodes
-from .._model.profile import User, count_calls, parse_users
+from .._model.profile import User, count_calls, parse_commands, parse_users
 from .._model.replies import ClientRow, parse_client_list
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .known_commands import OF_THE_SERVERS
@@ -43,10 +43,11 @@ _USES_OF_A_SENTINEL = (
 
 
 class _Use(NamedTuple):
-    """How often a node has run each command, and its application connections."""
+    """How often a node has run each command, its application connections, and whether it may have run ``CONFIG SET``."""
 
     calls: Counter[str]
     clients: Sequence[ClientRow]
+    may_have_set: bool
 
 
 def read_abilities(pool: ConnectionPool, snapshots: Mapping[str, Snapshot], servers: Collection[str]) -> dict[str, Any]:
@@ -76,8 +77,7 @@ def _of_nodes(
     called = {name: count for name, count in calls.items() if name not in OF_THE_SERVERS}
     # The master's clients come to a replica when it takes over.
     clients = [row for use in uses.values() for row in use.clients]
-    # Before Redis 7.0, all subcommands count as one.
-    of_fellows = {"settings_at_run_time": [name for name in ("config|set", "config") if calls[name]]}
+    of_fellows = {"settings_at_run_time": [str(it) for it, use in uses.items() if use.may_have_set]}
     return {str(it.address): {**_of_node(pool, it, called, clients), **of_fellows} for it in own}, called
 
 
@@ -87,7 +87,9 @@ def _use(pool: ConnectionPool, address: Address, with_clients: bool) -> _Use:
         replies = client.query_many([("INFO", "commandstats"), *questions * with_clients], keep_errors=True)
     statistics, own_id, listed = (*replies, None, None)[:3]
     rows = parse_client_list(listed) if isinstance(listed, str) else ()
-    return _Use(count_calls(str(statistics)), [it for it in rows if it.is_application and it.id != own_id])
+    clients = [it for it in rows if it.is_application and it.id != own_id]
+    # Before Redis 7.0, all subcommands count as one.
+    return _Use(count_calls(str(statistics)), clients, bool({"config|set", "config"} & parse_commands(str(statistics))))
 
 
 def _of_node(pool: ConnectionPool, node: NodeView, called: Iterable[str], clients: Sequence[ClientRow]) -> Abilities:
