@@ -16,7 +16,7 @@ from typing import Any
 from ansible import constants
 
 from ..module_utils._input.times import in_utc
-from ..plugin_utils._action.own_host import OwnHostAction
+from ..plugin_utils._action.upgrade import UpgradeAction
 from ..plugin_utils._common.files import replace_file
 from ..plugin_utils._common.results import Result
 from ..plugin_utils._records.parser import parse, require_keys
@@ -31,7 +31,7 @@ _FORWARDED_RESULT_KEYS = ("warnings", "deprecations", "diff")
 _DROPPED_RESULT_KEYS = (*_FORWARDED_RESULT_KEYS, "exception", "ansible_facts")
 
 
-class ActionModule(OwnHostAction):
+class ActionModule(UpgradeAction):
     """Runs the steps of a rolling maintenance, once for all the hosts that are taken down together.
 
     These hosts run the task one after the other. The first leaves its result in Ansible's temporary folder, where the

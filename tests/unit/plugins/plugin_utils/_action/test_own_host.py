@@ -11,7 +11,7 @@ from types import SimpleNamespace
 import pytest
 from ansible.errors import AnsibleConnectionFailure
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._input.secrets import Mask
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action import own_host
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action import own_host, upgrade
 from unit.plugins.plugin_utils._roles.shorthand import answered, seen
 from unit.plugins.plugin_utils._roles.test_rolling_containers import ON_HOST, PID_1, host
 from unit.plugins.plugin_utils._roles.test_rolling_packages import OWNED
@@ -24,7 +24,7 @@ SKIPPED = {"strict": {"rc": 1, "failed": True, "stderr": "Error: Failed to downl
 SKIPPED_BY_DNF5 = {"strict": {"rc": 1, "failed": True, "stderr": ">>> Usable URL not found"}}
 
 
-class Host(own_host.OwnHostAction):
+class Host(upgrade.UpgradeAction):
     """Answers each look with the next of `looks`, and notes all else that is sent."""
 
     def __init__(self, maintenance, *looks, own=None, manager="apt", results=None, **given):
