@@ -18,6 +18,7 @@ import os
 import threading
 import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any, Callable
 
@@ -32,6 +33,8 @@ from .._guard.inventory import CONTROLLER, Inventory
 from .._records.health import MasterView
 from .._records.parser import parse
 from .._roles.pending_edits import Answer, NodeFile, script_calls
+from .._roles.rolling.edits import find_mounts
+from .._roles.rolling.look import Look
 from .beyond_limit import addresses_of
 from .live import LiveAction
 from .transport import connect
@@ -81,7 +84,10 @@ class OwnFilesAction(LiveAction):
         hosts: Mapping[str, Sequence[str]] = {it: addresses_of(inventory, it, self._templar) for it in names}
         unmatched = [node.address for _name, node in nodes if not host_of(node.address, hosts)]
         hosts = {**hosts, **resolved_hosts(hosts, unmatched, look_up)}
-        files = ((name, NodeFile(host_of(it.address, hosts), it.config_file, it.process_id)) for name, it in nodes)
+        files = (
+            (name, NodeFile(host_of(it.address, hosts), it.config_file, it.process_id, address=it.address))
+            for name, it in nodes
+        )
         return [file for name, file in files if file.host and (name in moving or os.access(_note_of(file), os.F_OK))]
 
     @contextlib.contextmanager
@@ -91,12 +97,10 @@ class OwnFilesAction(LiveAction):
             with contextlib.suppress(OSError):
                 _notes().mkdir(0o700, exist_ok=True)
                 _note_of(file).touch()
-        answers = self._run_script({"keep": files}, task_vars, 1)
         kept: dict[str, list[NodeFile]] = {"put_back_mode": [], "put_back_edits": []}
-        for file in files:
-            answer = answers[file.host]
+        for file, answer in self._copy(files, task_vars).items():
             if answer.failure or file.path in answer.files.unreachable:
-                why = answer.failure or "it may be in a container, or another user's"
+                why = answer.failure or "it may be in a container's image, or another user's"
                 self._warn(file.host, f"a switchover may erase the pending edits, owner and mode of {file.path}: {why}")
             if file.path not in answer.files.copied:
                 _forget(file)
@@ -109,6 +113,30 @@ class OwnFilesAction(LiveAction):
             self._put_back(kept, task_vars)
             raise
         self._put_back(kept, task_vars)
+
+    def _copy(self, files: Sequence[NodeFile], task_vars: dict[str, Any]) -> dict[NodeFile, Answer]:
+        """Copy the files, and return each with its host's answer. A file in a container is returned with its mount."""
+        answers = self._run_script({"keep": files}, task_vars, 1)
+        missing = [it for it in files if it.path in answers[it.host].files.unreachable]
+        mounted: dict[NodeFile, NodeFile] = {}
+        for host in dict.fromkeys(it.host for it in missing):
+            with _noting_failure({}, host):
+                mounted |= self._in_mounts([it for it in missing if it.host == host], task_vars)
+        again = self._run_script({"keep": list(mounted.values())}, task_vars, 1)
+        return {mounted.get(it, it): (again if it in mounted else answers)[it.host] for it in files}
+
+    def _in_mounts(self, files: Sequence[NodeFile], task_vars: dict[str, Any]) -> dict[NodeFile, NodeFile]:
+        """Ask a host that has just answered where it has those of its ``files`` that containers have mounted."""
+        action, variables = self._login(files[0].host, task_vars)
+        asked = {"look": {"pids": [str(it.pid) for it in files]}}
+        try:
+            facts = action._execute_module("redis_ha.sentinel.ask_host", asked, task_vars=variables).get("facts")
+        finally:
+            action.cleanup(force=True)
+        servers = [{"address": it.address, "pid": it.pid, "config_file": it.path} for it in files]
+        mounts = find_mounts([parse(Look, {"servers": servers, "facts": facts})])
+        found = ((it, mounts[it.address]) for it in files if it.address in mounts)
+        return {it: replace(it, path=mount.file, in_container=mount.in_container) for it, mount in found}
 
     def _put_back(self, kept: Mapping[str, Sequence[NodeFile]], task_vars: dict[str, Any]) -> None:
         for host, answer in self._run_script(kept, task_vars, _PATIENCE_AFTERWARDS).items():
@@ -138,7 +166,9 @@ class OwnFilesAction(LiveAction):
             with _noting_failure(results, host):
                 if host not in task_vars["ansible_play_hosts"]:
                     raise ConnectionError("the host has failed earlier in the play")
-                execute, timeout_s = self._login(host, task_vars)
+                action = self._login(host, task_vars)[0]
+                is_ssh, execute = action._connection.transport == "ssh", action._low_level_execute_command
+                timeout_s = float(action._connection.get_option("timeout") if is_ssh else self._play_context.timeout)
                 # A login cannot be cancelled, and a ThreadPoolExecutor would wait for it when the process ends.
                 thread = threading.Thread(target=_run_calls, args=(execute, calls, results, host), daemon=True)
                 thread.start()
@@ -149,17 +179,15 @@ class OwnFilesAction(LiveAction):
             host: parse(Answer, results.get(host, {"msg": "the host did not answer in time"})) for host in arguments
         }
 
-    def _login(self, host: str, task_vars: dict[str, Any]) -> tuple[Callable[..., Any], float]:
-        """Return a function that runs a command on a host with ``become``, and the timeout of its connection."""
+    def _login(self, host: str, task_vars: dict[str, Any]) -> tuple[Any, dict[str, Any]]:
+        """Return a copy of this action that runs on a host with ``become``, and the variables of its task."""
         action = copy.copy(self)
         action._task = task = self._task.copy()
         task.delegate_to = host
         own = Inventory(task_vars).variables(host, play=play_of(self._task), task=self._task)
         variables = {**task_vars, "ansible_delegated_vars": {host: own}}
         action._connection = connect(task, self._templar, variables, self._play_context, becomes=True)
-        is_ssh = action._connection.transport == "ssh"
-        timeout_s = action._connection.get_option("timeout") if is_ssh else self._play_context.timeout
-        return action._low_level_execute_command, float(timeout_s)
+        return action, variables
 
 
 def is_down(view: MasterView) -> bool:
@@ -190,7 +218,8 @@ def _notes() -> Path:
 
 
 def _note_of(file: NodeFile) -> Path:
-    return _notes() / f"{_digest(file.host)}_{_digest(file.path)}"
+    reported = file.in_container.partition(" ")[2] or file.path
+    return _notes() / f"{_digest(file.host)}_{_digest(reported)}"
 
 
 def _forget(file: NodeFile) -> None:

@@ -30,6 +30,7 @@ class NodeFile:
         pid: The process of the node, as the node reports it.
         in_container: ``ENGINE/NAME PATH``, if the node runs in a container and sees the file there as ``PATH``.
         master: The address to write into the file as ``replicaof``. If it is empty, the file keeps the saved role.
+        address: The node's own address, where its container has yet to be found.
     """
 
     host: str
@@ -37,6 +38,7 @@ class NodeFile:
     pid: int
     in_container: str = ""
     master: str = ""
+    address: str = ""
 
 
 @dataclass(frozen=True)

@@ -10,6 +10,7 @@ import json
 import pytest
 
 from lab.hosts.commands import wait_until
+from lab.hosts.container_site import DOCKER, NODE, ContainerSite
 from lab.hosts.site import GROUP, Site
 
 pytestmark = pytest.mark.timeout(900)
@@ -82,6 +83,24 @@ def test_drain_and_move_back_keep_edits_and_still_save_run_time_values_of_unedit
         assert [saved_master(host) for host in site.hosts] == [site.master().address] * 3 == [site.a.address] * 3
         assert ["\nmaxclients 888" in host.read(FILE) for host in site.hosts] == [True, True, False]
         assert ("\ntimeout 555" in site.c.read(FILE), site.b.run(f"stat -c %a {FILE}").strip()) == (True, "600")
+
+
+def test_edits_in_the_mounts_of_containers_are_kept_too(workspace):
+    with ContainerSite(workspace, DOCKER) as site:
+        for host in site.hosts:
+            host.run(f"echo 'maxclients 777' >>{NODE.config_file}")
+        said = run(site, role("failover", failover_avoid=[site.a.address]), serial=3, run_once=True)
+        for host in site.hosts:
+            if host is not site.master():
+                host.run("docker restart node")
+        site.wait_until_healthy()
+        assert ("pending edits" in said, site.master() is site.a, setting(site, site.a, "maxclients")) == (
+            False,
+            False,
+            "777",
+        )
+        assert ["\nmaxclients 777" in host.read(NODE.config_file) for host in site.hosts] == [True] * 3
+        assert not [host for host in site.hosts if "redis_ha" in host.run("ls /srv/node")]
 
 
 def test_hosts_that_do_not_answer_or_refuse_become_are_named_once_and_stop_no_switchover(workspace):
