@@ -9,7 +9,6 @@ import json
 import re
 
 import pytest
-from integration.hosts.test_maintenance import UPGRADE
 from integration.hosts.test_units import ONLY_B, plan_of, roll, starts_since
 
 from lab.hosts.image import UPGRADE_SUFFIX
@@ -17,7 +16,10 @@ from lab.hosts.layouts import DNF, NEEDRESTART, VALKEY
 from lab.hosts.site import Site
 from lab.runners.manual_pages import documented_command
 
-UNATTENDED = f"{UPGRADE} -e history_file=~/redis.jsonl"
+UNATTENDED = (
+    "ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory -e sentinels=192.0.2.11:26379 "
+    "-e rolling_maintenance_tasks=upgrade -e history_file=~/redis.jsonl"
+)
 AOF = ["appendonly yes"]
 ONCE_ON_B = {("redis-b", 6379): 1, ("redis-b", 26379): 1}
 
