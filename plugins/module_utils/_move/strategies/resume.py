@@ -10,13 +10,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ..._model.errors import FailoverError, failure
-from ..._model.steps import FINISH
 from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
-from ..commands.hello import forget_second_rows
 from ..context import Run
-from ..faults.nobody_promotes import roll_back_if_safe
 from ..queries.latency import measure_sentinels_once
 from ..queries.sentinels import poll_sentinels
 from ..steps.announce import announce_to_the_rest
@@ -25,6 +21,7 @@ from ..steps.override_priorities import would_choose_acceptable_replica
 from ..steps.promote_by_module import resume_promotion
 from ..steps.repair import repair
 from ..steps.reserve_epoch import spare_epoch
+from ..steps.restore_role import restore_role
 from ..values import Demotion, Promotion
 from .completion import complete, establish
 from .trigger_and_promote import by_hello, promote, recover_from_failed_promotion
@@ -35,7 +32,7 @@ def finish(run: Run, plan: Plan) -> None:
     # The interrupted run had stopped the writes.
     run.record.move_begun()
     if plan.new_master == plan.old_master:
-        raise _restore(run, plan)
+        raise restore_role(run, plan)
     if plan.promotion == PromotedBy.MODULE and plan.epoch is None:
         run.round_trips = measure_sentinels_once(run)
         run.spare_epoch = spare_epoch(run, plan.leaders[0]) if _has_single_choice(run, plan) else None
@@ -43,18 +40,6 @@ def finish(run: Run, plan: Plan) -> None:
     promotion = establish(run, _finish_promotion(run, plan, demotion), demotion)
     complete(run, plan, promotion, demotion)
     repair(run, plan.repairs)
-
-
-def _restore(run: Run, plan: Plan) -> FailoverError:
-    """Make a master that follows itself the master again, if that is safe. Return the error with which the run ends."""
-    with run.step(FINISH):
-        run.record.note_failed_promotion(f"{plan.old_master} followed itself, so there was no switchover to finish")
-        error = roll_back_if_safe(run, plan, (), candidate_was_master=False, dead=False)
-        if error.code != "trigger_refused":
-            return error
-        run.record.add_repair(f"{plan.old_master} was made the master again")
-        forget_second_rows(run, plan.old_master)
-    return failure(error.code, error.message, remedy="Nothing was moved. Run again to move the master.")
 
 
 def _has_single_choice(run: Run, plan: Plan) -> bool:
