@@ -12,13 +12,14 @@ import time
 from collections.abc import Iterable
 from contextlib import suppress
 
+from .._model.address import Address
 from .._model.errors import ServerError
 from .._model.libraries import ACTIVE_S
 from .._model.profile import Profile, count_calls
 from .connection import Client
 
-WATCH_S = 0.5
-"""How long a master is watched for calls of a command that its replica lacks."""
+WATCH_S = 1.5
+"""How long a master is watched for calls of a command that its replica lacks. Many clients poll once a second."""
 
 OF_THE_SERVERS = frozenset(
     {"acl", "auth", "client", "command", "config", "discard", "exec", "hello", "info", "module", "multi", "pfcount"}
@@ -44,20 +45,28 @@ def unknown_commands(client: Client, names: Iterable[str]) -> frozenset[str]:
     return frozenset(name for name, row in zip(asked, rows) if not row) if isinstance(rows, list) else frozenset()
 
 
-def missing_on_replica(replica: Client, master: Client, of_master: Profile) -> dict[str, bool]:
-    """Return the commands in use that only the master knows, each with whether a client is calling it now.
+def missing_on_replicas(
+    replicas: Iterable[Client], master: Client, of_master: Profile
+) -> dict[Address, dict[str, bool]]:
+    """Return the commands in use that each replica lacks, each with whether a client is calling it now.
 
-    The master is asked only if the replica lacks a command. A node that does not answer shows no difference.
+    The master is asked only if a replica lacks a command, and watched once for all, so that none seems better by
+    chance. A node that does not answer shows no difference.
     """
+    lacking = {}
+    for replica in replicas:
+        with suppress(ServerError):
+            lacking[replica.address] = unknown_commands(replica, application_commands(of_master))
     with suppress(ServerError):
-        lacking = unknown_commands(replica, application_commands(of_master))
+        anywhere = frozenset[str]().union(*lacking.values())
         # The statistics list a renamed command under its original name.
-        if not (missing := lacking - unknown_commands(master, lacking)):
+        if not (missing := anywhere - unknown_commands(master, anywhere)):
             return {}
         before = count_calls(master.query("INFO", "commandstats"))
         time.sleep(WATCH_S)
         now = count_calls(master.query("INFO", "commandstats"))
         rows = of_master.clients.rows if of_master.clients else ()
         last = {row.command.partition("|")[0] for row in rows if row.is_waiting or row.idle_s <= ACTIVE_S}
-        return {name: now[name] > before[name] or name in last for name in missing}
+        is_called = {name: now[name] > before[name] or name in last for name in missing}
+        return {address: {name: is_called[name] for name in them & missing} for address, them in lacking.items()}
     return {}

@@ -28,7 +28,7 @@ from .._state.access import access_check
 from .connection import Client
 from .error_translation import ClosedError
 from .info_cache import with_info_caches
-from .known_commands import missing_on_replica
+from .known_commands import missing_on_replicas
 from .loopback import locate_linked, locate_listed, real_addresses_first, unlocated_peers
 from .pool import ConnectionPool
 from .views import ask_node_and_hold, ask_sentinel, ask_settings, error_fields, master_count, not_a_sentinel
@@ -419,11 +419,12 @@ def _with_missing_commands(
     def compare(index: int) -> dict[Address, NodeView]:
         nodes = {node.address: (node, node.profile) for node in groups[index] if node.profile}
         masters = [(address, profile) for address, (node, profile) in nodes.items() if node.is_master]
+        replicas = [pool.node(address) for address, (node, _profile) in nodes.items() if not node.is_master]
         found = {
-            address: replace(node, profile=replace(profile, missing_commands=missing))
+            address: replace(nodes[address][0], profile=replace(nodes[address][1], missing_commands=missing))
             for master, of_master in masters[:1]
-            for address, (node, profile) in nodes.items()
-            if not node.is_master and (missing := missing_on_replica(pool.node(address), pool.node(master), of_master))
+            for address, missing in missing_on_replicas(replicas, pool.node(master), of_master).items()
+            if missing
         }
         for address in () if keep_open else nodes:
             pool.node(address).close()

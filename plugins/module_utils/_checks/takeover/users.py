@@ -34,6 +34,8 @@ _PUBSUB_RULES = frozenset(
 
 _MONITORING_RULES = frozenset({"+info", "+ping", "+role", "+config|get", "+client", "+slowlog", "+latency"})
 """Rules that reach no key, whatever the user's key patterns are."""
+_HARDENING = frozenset({"flushall", "flushdb", "keys", "debug", "shutdown", "monitor"})
+"""The commands that operators commonly deny to an application."""
 
 Finding = tuple[bool, str, str, str]
 """A tuple of: whether the replica permits less, the attribute that differs, the master's value, the replica's value."""
@@ -95,7 +97,9 @@ def _difference(pair: Pair, name: str, finding: Finding) -> Difference:
     # A user without a connection may belong to an application that connects for each request.
     weight = Weight.CRITICAL
     if not less:
-        weight, consequence = Weight.SLIGHT, "that user might have more access than now"
+        denies = what == "commands" and any(f"-{it}" in set(replica.split()) - set(master.split()) for it in _HARDENING)
+        effect = "could not use a command that nobody has called" if denies else "might have more access than now"
+        weight, consequence = Weight.SLIGHT, f"that user {effect}"
     elif connections:
         consequence += ", and has connections to the master now"
     remedy = (
@@ -125,7 +129,8 @@ def _is_agent(pair: Pair, name: str) -> bool:
     may_use_channels = user.channels != frozenset() and not _PUBSUB_RULES.isdisjoint(user.commands)
     # A client on the master's own host, such as an exporter, stays with that node.
     hosts = (row.host for row in clients.rows if row.user == name and "U" not in row.flags)
-    is_connected = any(is_loopback(pair.master.address.host) or not is_loopback(host) for host in hosts)
+    own = pair.master.address.host
+    is_connected = any(is_loopback(own) or not (is_loopback(host) or host == own) for host in hosts)
     of_servers = {*clients.of_sentinels, *(it for it in pair.values("masteruser") if it)}
     return not (may_use_keys or may_use_channels or is_connected or name in of_servers)
 
@@ -195,7 +200,10 @@ def _commands(pair: Pair, master: tuple[str, ...], replica: tuple[str, ...]) -> 
     as_given = min(pair.master.compatible_version, pair.replica.compatible_version) >= RULES_AS_GIVEN
     comparable = pair.same_series or as_given or ("+@all",) in (master, replica) or not _granted(replica)
     if ours != theirs and comparable:
-        yield not _permits_as_much(master, replica), "commands", shown(" ".join(master)), shown(" ".join(replica))
+        # A busy master may not have run a command yet, so only the usual hardening counts as harmless.
+        unused = {f"-{name}" for name in _HARDENING - pair.of_master.commands} if pair.of_master.commands else set()
+        is_enough = _permits_as_much(master, tuple(it for it in replica if it not in unused))
+        yield not is_enough, "commands", shown(" ".join(master)), shown(" ".join(replica))
 
 
 def _sort_rules(rules: Iterable[str]) -> tuple[str, ...]:

@@ -104,6 +104,7 @@ def test_calls_of_subcommands_count_for_their_command():
         ("~* -@all +info +config|get", "", {}, SLIGHT),
         ("resetchannels +@all", "", {}, SLIGHT),
         ("-@all +info", "id=9 addr=127.0.0.1:5 name= flags=N db=0 user=agent", {}, SLIGHT),
+        ("-@all +info", "id=9 addr=10.0.0.1:5 name= flags=N db=0 user=agent", {}, SLIGHT),
         ("-@all +info", "id=9 addr=10.0.0.9:5 name= flags=N db=0 user=agent", {}, CRITICAL),
         ("-@all +info", "id=9 addr=127.0.0.1:5 name=sentinel-0123abcd-cmd flags=N db=0 user=agent", {}, CRITICAL),
         ("-@all +psync", "", {"masteruser": "agent"}, CRITICAL),
@@ -152,3 +153,18 @@ def test_remedy_gives_the_replica_the_masters_memory_limit():
 def test_advice_after_a_value_to_fill_in_begins_a_line():
     lines = remedy_lines(Remedy(Remedy("Set address_map=db1:6379=HOST:PORT"), "Or wait.", "Then rerun."), ())
     assert [it.strip() for it in lines] == ["What to do: Set address_map=db1:6379=HOST:PORT", "Or wait. Then rerun."]
+
+
+@pytest.mark.parametrize(
+    ("denied", "called", "weight"),
+    [
+        ("-flushall -keys", {"info", "set"}, SLIGHT),
+        ("-flushall -keys", {"info", "keys"}, CRITICAL),
+        ("-flushall", set(), CRITICAL),
+        ("-flushall -set", {"info"}, CRITICAL),
+    ],
+)
+def test_usual_hardening_of_a_user_only_warns_if_the_master_has_not_run_those_commands(denied, called, weight):
+    master = {"user": "on #a ~* +@all -@admin", "commands": frozenset(called)}
+    (found,) = differences(master, {"user": f"on #a ~* +@all -@admin {denied}"})
+    assert (found.weight, "nobody has called" in found.consequence) == (weight, weight == SLIGHT)
