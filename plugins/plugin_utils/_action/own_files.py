@@ -26,7 +26,7 @@ from ansible import constants
 
 from ...module_utils._input.secrets import printable
 from .._common.dns import look_up
-from .._common.host_match import host_of, resolved_hosts
+from .._common.host_match import host_of
 from .._common.play import play_of
 from .._guard.catalog import COLLECTION
 from .._guard.inventory import CONTROLLER, Inventory
@@ -34,6 +34,8 @@ from .._records.health import MasterView
 from .._records.parser import parse
 from .._roles.pending_edits import Answer, NodeFile, script_calls
 from .._roles.rolling.edits import find_mounts
+from .._roles.rolling.groups import read_groups
+from .._roles.rolling.inventory import hosts_found_indirectly
 from .._roles.rolling.look import Look
 from .beyond_limit import addresses_of
 from .live import LiveAction
@@ -82,8 +84,9 @@ class OwnFilesAction(LiveAction):
         # Of several names of one machine, one that the play has not lost comes first.
         names = dict.fromkeys([*task_vars["ansible_play_hosts"], *task_vars["ansible_play_hosts_all"]])
         hosts: Mapping[str, Sequence[str]] = {it: addresses_of(inventory, it, self._templar) for it in names}
-        unmatched = [node.address for _name, node in nodes if not host_of(node.address, hosts)]
-        hosts = {**hosts, **resolved_hosts(hosts, unmatched, look_up)}
+        if not all(host_of(node.address, hosts) for _name, node in nodes):
+            groups, address_map = read_groups(views, hosts), self._task.args.get("address_map")
+            hosts = {**hosts, **hosts_found_indirectly(groups, hosts, (), address_map, look_up)}
         files = (
             (name, NodeFile(host_of(it.address, hosts), it.config_file, it.process_id, address=it.address))
             for name, it in nodes

@@ -85,11 +85,19 @@ def test_drain_and_move_back_keep_edits_and_still_save_run_time_values_of_unedit
         assert ("\ntimeout 555" in site.c.read(FILE), site.b.run(f"stat -c %a {FILE}").strip()) == (True, "600")
 
 
-def test_edits_in_the_mounts_of_containers_are_kept_too(workspace):
+def test_edits_in_the_mounts_of_containers_are_kept_also_behind_an_address_map(workspace):
     with ContainerSite(workspace, DOCKER) as site:
         for host in site.hosts:
             host.run(f"echo 'maxclients 777' >>{NODE.config_file}")
-        said = run(site, role("failover", failover_avoid=[site.a.address]), serial=3, run_once=True)
+        # The inventory knows the hosts only by the addresses to which address_map leads.
+        mapped = {host.address: f"{host.address.rpartition('.')[0]}.{100 + n}" for n, host in enumerate(site.hosts)}
+        inventory = site.inventory.read_text()
+        for host in site.hosts:
+            host.run(f"ip address add {mapped[host.address]}/24 dev eth0")
+            inventory = inventory.replace(f"ansible_host={host.address}", f"ansible_host={mapped[host.address]}")
+        site.inventory.write_text(inventory)
+        moving = role("failover", failover_avoid=[site.a.address], redis_ha_address_map=mapped)
+        said = run(site, moving, serial=3, run_once=True)
         for host in site.hosts:
             if host is not site.master():
                 host.run("docker restart node")
