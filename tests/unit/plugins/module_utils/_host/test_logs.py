@@ -160,3 +160,9 @@ def test_last_value_counts_also_in_a_file_that_is_included_last_and_in_a_mount(t
 )
 def test_where_the_host_has_a_file(mounts, source):
     assert source_of("/etc/a", mounts) == source
+
+
+@pytest.mark.parametrize("name", ["\x1b[33mnode_1  | \x1b[0m ", "\x1b[36mnode_1  |\x1b[0m ", "shop-node-1 | "])
+def test_lines_of_compose_in_the_foreground_are_read_like_the_servers_own(name):
+    lines = ["1:M 05 Jan 2027 21:00:00.000 * Ready", "1:M 05 Jan 2027 21:00:01.000 # Failed listening on port 6379"]
+    assert list(logs.of_output([name + it for it in lines])) == ["Failed listening on port 6379"]
