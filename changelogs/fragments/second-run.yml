@@ -10,7 +10,9 @@ breaking_changes:
 minor_changes:
   - rolling - if a container has got another image, the summary names both.
   - rolling - with the waiver ``quorum``, a host may go down although too few Sentinels are left to fail over.
-  - rolling - a resumed run repeats a finished host if the variables of your tasks have changed.
+  - >-
+    rolling - a resumed run repeats a finished host if the variables, templates or roles of your tasks have changed. A
+    resumed ``restart`` or ``reboot`` does so if a server's unit has changed.
   - >-
     history - the line of a run that has failed also has ``stopped_at``, ``stage``, ``cause`` and ``resume``. A rolling
     maintenance that Ansible cuts short now gets such a line too.

@@ -8,6 +8,7 @@ This module is private to the collection redis_ha.sentinel.
 
 import os
 import re
+import zlib
 from typing import Any, Dict, List, Sequence
 
 from .containers import Inspected, describe, inspect, running_containers, unlisted_runners
@@ -49,8 +50,17 @@ class _Survey:
         if name and self.units[name].get("LoadState") == "loaded":
             self.map("within", pid, name)
             self.service(name)
+            self._definition(name)
             if self.units[name].get("MainPID") in self.pids and self._runs_only_servers(name):
                 self.map("own", pid, name)
+
+    def _definition(self, name: str) -> None:
+        """Note a checksum of the host's own files for a unit, whether or not systemd has read them."""
+        # systemd itself lists a new drop-in only after a reload.
+        names = sorted({name, re.sub("@.*", "@", name)})
+        patterns = (f"/etc/systemd/system/{it}.service{end}" for it in names for end in ("", ".d/*.conf"))
+        text = "".join(self.machine.read(path) for it in patterns for path in sorted(self.machine.find(it)))
+        self.map("definition", name, str(zlib.crc32(text.encode())))
 
     def _runs_only_servers(self, name: str) -> bool:
         """Return whether a unit runs nothing but the given servers, and the children with which they save their data."""

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The variables that a user's maintenance tasks are given, and a digest from which a resumed run sees a change.
+"""The variables and files that a user's maintenance tasks are given, and a digest from which a resumed run sees a change.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -10,9 +10,11 @@ from __future__ import annotations
 
 import hashlib
 import json
+import os
 import re
 import secrets
-from collections.abc import Mapping
+import zlib
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -25,19 +27,30 @@ _OF_THE_RUN = re.compile(
     r"(ansible|awx|tower|redis_ha|inventory|role)_.*|__.*|groups|hostvars|vars|omit|play_hosts|playbook_dir|environment"
 )
 """What says how the run logs in or was started. Mending that must not repeat a finished host."""
+_MOST_TEXT_BYTES = 2**20
+"""A larger file is a package or an archive, and names no variable."""
 _ROUNDS = 600_000
 """A variable may be a password, so guessing it from the state file must be slow."""
 
 
-def task_variables(variables: Variables, task_file: str) -> dict[str, Any]:
-    """Return the extra variables, and those of the inventory or the play that the file names.
+def given_to_tasks(variables: Variables, sources: Sequence[str]) -> dict[str, Any]:
+    """Return the extra variables, those of the inventory or the play that the ``sources`` name, and their checksums.
 
     Facts and results are left out, because they change with the maintenance itself. So are the collection's options.
+    The first source is the task file, which has a checksum of its own in the state file.
     """
-    named = set(re.findall(r"\w+", Path(task_file).read_text("utf-8", "replace"))) if task_file else set()
+    files = [
+        it for source in map(Path, sources) for it in [source, *sorted(source.rglob("*"))] if ".git" not in it.parts
+    ]
+    named: set[str] = set()
+    checksums = []
+    for content in (it.read_bytes() for it in files if it.is_file() and os.access(it, os.R_OK)):
+        checksums.append(zlib.crc32(content))
+        named.update(map(bytes.decode, re.findall(rb"\w+", content) if len(content) < _MOST_TEXT_BYTES else ()))
     named -= Inventory(variables.all).set_by_tasks(variables.all["inventory_hostname"]).keys()
     names = (variables.extra | (named & variables.all.keys())) - (all_names() - {"rolling_packages"})
-    return {name: _value(variables, name) for name in names if not _OF_THE_RUN.fullmatch(name)}
+    values = {name: _value(variables, name) for name in names if not _OF_THE_RUN.fullmatch(name)}
+    return values | {f"file {number}": it for number, it in enumerate(checksums[1:])}
 
 
 def digest(given: Mapping[str, Any], earlier: str) -> str:

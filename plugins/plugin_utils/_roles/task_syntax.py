@@ -70,10 +70,12 @@ class TaskReader:
         self._has_more_modules, self._has_role = role != "rolling", False
         self.may_have_handlers = role != "rolling"
         """Whether the play may have handlers: its own, or those of a role that the tasks read so far may include."""
+        self.sources: list[str] = []
+        """The files and folders that the tasks read so far name: task files, templates, sources and roles."""
 
     def faults(self, *files: str) -> Iterator[Fault]:
         """Yield the faults of the last of ``files``, which the others include."""
-        path = files[-1]
+        self.sources.append(path := files[-1])
         try:
             # A filter does not have the passwords of the vault.
             is_encrypted = Path(path).read_bytes().startswith(b"$ANSIBLE_VAULT")
@@ -145,6 +147,7 @@ class TaskReader:
         except AnsibleFileNotFound:
             yield _not_found(path, name, [place for folder in own for place in (os.path.join(folder, below), folder)])
         else:
+            self.sources.append(found)
             yield from _hidden(path, name, found)
 
     def _of_role(self, path: str, name: Any) -> Iterator[Fault]:
@@ -153,11 +156,12 @@ class TaskReader:
             return
         playbook = self._loader.get_basedir()
         folders = [os.path.join(playbook, "roles"), *constants.DEFAULT_ROLES_PATH, playbook, os.getcwd()]
-        is_found = any(os.path.exists(os.path.join(it, os.path.expanduser(name))) for it in folders)
+        found = [place for it in folders if os.path.exists(place := os.path.join(it, os.path.expanduser(name)))]
+        self.sources += found[:1]
         # A hook may well mean a role of this collection by its short name.
         if (ours := _COLLECTION / "roles" / name).is_dir():
-            yield from _hidden(path, name, str(ours)) if is_found or os.path.isdir(f"roles/{name}") else ()
-        elif not is_found:
+            yield from _hidden(path, name, str(ours)) if found or os.path.isdir(f"roles/{name}") else ()
+        elif not found:
             yield _not_found(path, name, folders)._replace(cause=f"{path} needs the role {name}, which was not found")
 
     def _in_module_task(self, path: str, task: dict[str, Any], module: str) -> Iterator[Fault]:

@@ -19,7 +19,7 @@
     # The file fails first if hosts are left.
     - name: Move the masters back
       ansible.builtin.include_tasks: redis_ha_give_back.yml
-      when: __rolling_options.give_back or __rolling_left | length > 0
+      when: (__rolling_options.give_back and __rolling_progress.hosts | length > 0) or __rolling_left | length > 0
       register: __rolling_last_steps
   rescue:
     - name: Save the error

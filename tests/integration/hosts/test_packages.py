@@ -99,7 +99,7 @@ def test_host_is_due_for_a_replaced_library_but_not_for_another_replaced_program
         site.b.run(f"{install}; systemctl daemon-reload; systemctl restart redis-server redis-sentinel")
         site.wait_until_healthy()
         site.b.run("cp /usr/sbin/sshd /tmp/sshd; mv /tmp/sshd /usr/sbin/sshd")
-        second_upgrade_does_nothing(site, **ONLY_B)
+        second_upgrade_does_nothing(site, rolling_give_back=True, **ONLY_B)
         site.b.run(library)
         before = site.processes()
         run = roll(site, "upgrade", **ONLY_B)

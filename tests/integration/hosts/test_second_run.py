@@ -26,8 +26,9 @@ TAG = """
   failed_when: stop.stdout == 'fail'
 - ansible.builtin.include_tasks: "{{ stop.stdout }}"
   when: stop.stdout is search('yml')
+- ansible.builtin.template: {src: flavour.j2, dest: /tmp/flavour}
 - name: Install the image
-  ansible.builtin.shell: echo {{ redis_tag }}-{{ flavour }} >>/tmp/images
+  ansible.builtin.shell: echo {{ redis_tag }}-$(cat /tmp/flavour) >>/tmp/images
 """
 
 
@@ -35,6 +36,7 @@ def test_finished_host_is_repeated_only_for_other_values_and_the_history_tells_e
     with Site(workspace) as site:
         (site.project / "tag.yml").write_text(TAG)
         (site.project / "broken.yml").write_text("hosts: all\n")
+        (site.project / "flavour.j2").write_text("{{ flavour }}")
         inventory = site.inventory.read_text()
 
         def run(stop, more, flavour="slim", other=0):
@@ -59,12 +61,30 @@ def test_finished_host_is_repeated_only_for_other_values_and_the_history_tells_e
         assert site.b.read("/tmp/images").split() == ["tomorrow-slim"]
 
         site.inventory.write_text(f"{inventory}flavour=full\n")
-        again = "redis-b: is maintained again, because the variables of its tasks have changed"
+        again = "redis-b: is maintained again, because the variables or files of its tasks have changed"
         assert again in site.type(f"{COMMAND} -e redis_tag=tomorrow --check")[1]
 
         status, output, line = run("", "-e redis_tag=today")
         assert (status, again in output, "cause" in line) == (0, True, False), output
         assert [host.read("/tmp/images").split()[-1] for host in (site.b, site.c)] == ["today-slim"] * 2
+
+
+def test_resumed_restart_repeats_a_finished_host_only_if_its_unit_has_changed(workspace):
+    def limit(files):
+        site.b.write("/etc/systemd/system/redis-server.service.d/limit.conf", f"[Service]\nLimitNOFILE={files}\n")
+
+    def run(**more):
+        given = {"rolling_maintenance_tasks": "restart", "rolling_hosts": "redis-b,redis-c"}
+        given["rolling_before_tasks"] = str(site.project / "stop.yml")
+        return site.run("redis_ha.sentinel.rolling_maintenance", given, **more).stdout
+
+    with Site(workspace) as site:
+        (site.project / "stop.yml").write_text("- fail:\n  when: inventory_hostname == 'redis-c'\n")
+        limit(15000)
+        assert "Done: redis-b." in run()
+        assert "done before: redis-b" in run(check=True)
+        limit(18000)
+        assert "redis-b: is maintained again, because its configuration has changed" in run(check=True)
 
 
 def test_upgrade_resumes_from_a_state_file_without_packages_when_all_servers_of_the_host_are_down(workspace):

@@ -65,6 +65,7 @@ def _with_changes(
     compared = {host: look for host, look in looks.items() if host not in kept}
     if record.maintenance in ("restart", "reboot"):
         changed, now = "its configuration", checksums(answers)
+        now |= {f"{host}:/{unit}": it for host, look in looks.items() for unit, it in look.facts.definition.items()}
     else:
         changed = "rolling_packages" if record.maintenance == "upgrade" else "the task file"
         now = {f"{host}:/": it.checksum for host, it in compared.items() if it.checksum}
@@ -75,5 +76,5 @@ def _with_changes(
     others = (
         host for host in revised.done if host in digests and record.digests.get(host) not in (None, digests[host])
     )
-    again |= dict.fromkeys(others, "the variables of its tasks have changed")
+    again |= dict.fromkeys(others, "the variables or files of its tasks have changed")
     return replace(revised, digests={**record.digests, **digests}), again

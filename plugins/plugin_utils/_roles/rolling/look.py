@@ -34,6 +34,7 @@ class Facts:
         oneshot: Those of them that only run a job. A start would repeat it.
         disabled: A service that nothing starts at boot -> the state of its unit file, such as ``static``.
         changed: The services whose unit files may have changed since systemd read them.
+        definition: The unit of a server -> a checksum of its files.
         by_hand: The PIDs of the servers that run in no unit or in that of a login, although the host has systemd.
         elsewhere: What runs those servers of the host that no engine shows to root, such as Kubernetes.
         server: The services whose main process is a server. ``replaced`` has those whose program has been deleted,
@@ -61,6 +62,7 @@ class Facts:
     oneshot: tuple[str, ...]
     disabled: Mapping[str, str]
     changed: tuple[str, ...]
+    definition: Mapping[str, str]
     by_hand: tuple[str, ...]
     elsewhere: tuple[str, ...]
     server: tuple[str, ...]

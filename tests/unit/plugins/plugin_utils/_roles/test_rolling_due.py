@@ -69,7 +69,10 @@ def test_upgrade_maintains_only_a_host_that_is_due(stored, seen, ends, line):
 def test_finished_host_is_repeated_if_the_variables_of_its_tasks_have_changed(digests, keeps_done, is_repeated):
     looks = {BOTH: parse(Look, {"maintenance": "/a.yml", "digest": "s:1"})}
     record, lines = with_due_hosts(Record("/a.yml", (BOTH,), (BOTH,), digests=digests), looks, (), keeps_done)
-    assert lines == [f"{BOTH}: is maintained again, because the variables of its tasks have changed"] * is_repeated
+    assert (
+        lines
+        == [f"{BOTH}: is maintained again, because the variables or files of its tasks have changed"] * is_repeated
+    )
     assert (bool(record.done), record.digests[BOTH]) == (not is_repeated, "s:0" if keeps_done else "s:1")
 
 
