@@ -16,3 +16,4 @@ bugfixes:
   - The start command that the remedy gives for the official Redis 8 image keeps umask 077. If you have followed the earlier
     remedy, add the umask, because a rewrite has made ``redis.conf`` readable by all.
   - Advice that follows an ``address_map`` to fill in begins a new line.
+  - The post-check no longer calls a waiver unused that only the pre-check needs.

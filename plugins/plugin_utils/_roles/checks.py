@@ -110,7 +110,9 @@ def postcheck(
         {**it, "caused_by": "nodes_reachable" * (DENIES_ACCESS in it["detail"])} for it in wait.get("unsettled") or ()
     )
     checks = [*waited, *_marker_checks(unless_skipped(marker)), *health["checks"]]
-    return _verdict(checks, options["waivers"], f"{options['master_name']} failed the post-check", is_verbose)
+    # The waivers are shared with the pre-check, so one for a check that does not run here may well have been needed.
+    waivers = [name for name in options["waivers"] if any(check["name"] == name for check in checks)]
+    return _verdict(checks, waivers, f"{options['master_name']} failed the post-check", is_verbose)
 
 
 def _marker_checks(marker: Result) -> list[dict[str, str]]:

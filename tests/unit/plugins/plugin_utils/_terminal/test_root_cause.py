@@ -75,6 +75,12 @@ def test_passed_checks_are_counted_by_default_and_listed_in_verbose_mode():
             assert ("no_tilt" in text, "checks passed" in text) == (is_verbose, not is_verbose)
 
 
+def test_postcheck_calls_a_waiver_unused_only_if_it_ran_that_check():
+    health = {"checks": [check.as_row() for check in examine(before(), "after")]}
+    lines = postcheck(health, {**OPTIONS, "waivers": ["persistence", "no_tilt"]}, {}, {})["lines"]
+    assert lines[-1] == "note     unused waivers: no_tilt"
+
+
 def test_check_messages_use_singular_or_plural_by_server_count():
     bare = [replace(node, info={**node.info, "config_file": ""}) for node in (master_node(), replica_node(R))]
     (found,) = (check for check in rows(before(nodes=nodes(*bare))) if check["name"] == "config_file")
