@@ -197,8 +197,7 @@ checks:
       type: str
       version_added: 1.3.0
     waived_by:
-      description: Another check whose waiver also accepts this finding, such as V(persistence).
-      returned: if there is one
+      description: Another check whose waiver also accepts this finding, such as V(persistence). Otherwise empty.
       type: str
       version_added: 2.1.0
   sample:
@@ -209,6 +208,7 @@ checks:
       differences: []
       servers: []
       caused_by: ""
+      waived_by: ""
 failback_waivers:
   description:
     - The checks that a failback to the present master must waive, because that node differs from a replica already.
@@ -223,7 +223,7 @@ promotion_blockers:
     - What keeps replicas from being promoted until they are repaired, such as a C(maxmemory) below the size of the
       data.
     - Each row has the replica's C(address), the C(error) with which a switchover to it is refused, a C(detail) and a
-      C(remedy).
+      C(remedy). C(waived_by) is as in RV(checks).
     - Lag, cordons and replicas with priority 0 are not listed. Only O(phase=before) compares data, users, modules and
       settings.
   returned: success

@@ -39,7 +39,13 @@ def list_promotion_blockers(context: CheckContext) -> list[dict[str, str]]:
         checks += compare(snapshot, address).obstacles()
         checks += [would_refuse_writes(snapshot, [short])] if (short := too_few_after(snapshot, address)) else []
         rows += [
-            {"address": str(address), "error": it.name, "detail": it.detail, "remedy": it.remedy, **it.other_waiver}
+            {
+                "address": str(address),
+                "error": it.name,
+                "detail": it.detail,
+                "remedy": it.remedy,
+                "waived_by": it.waived_by,
+            }
             for it in checks
         ]
     return rows

@@ -73,12 +73,7 @@ class Check:
 
     def as_row(self) -> dict[str, Any]:
         """Return the finding as ``health_check`` and ``status_info`` return it, with every documented key."""
-        return {"differences": [], **self.as_reason(), "caused_by": self.caused_by, **self.other_waiver}
-
-    @property
-    def other_waiver(self) -> dict[str, str]:
-        """The result key ``waived_by``, which only a finding that has such a waiver gets."""
-        return {"waived_by": self.waived_by} if self.waived_by else {}
+        return {"differences": [], **self.as_reason(), "caused_by": self.caused_by, "waived_by": self.waived_by}
 
 
 def ok(detail: str) -> Check:
