@@ -5,32 +5,18 @@
 
 from __future__ import annotations
 
-import contextlib
 import os
 import re
 import signal
-from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
 from lab.hosts.commands import wait_until
 from lab.hosts.site import Site
+from lab.hosts.slow_run import FAILOVER, SLOW_RUN, waiting_on_b
 from lab.runners.playbooks import Workspace
 
 pytestmark = pytest.mark.timeout(900)
-
-COMMAND = (
-    "ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory -e rolling_maintenance_tasks=slow.yml "
-    "-e rolling_hosts=redis-b"
-)
-FAILOVER = "ansible-playbook redis_ha.sentinel.failover -i inventory -e master_name=mymaster"
-SLOW = """
-- name: Wait for the test, unless this run is the second
-  ansible.builtin.shell: test -e /tmp/waiting || { touch /tmp/waiting; until [ -e /tmp/go ]; do sleep 0.1; done; }
-- name: Restart the node
-  ansible.builtin.command: systemctl restart redis-server
-  become: true
-"""
 
 
 @pytest.fixture(scope="module")
@@ -40,27 +26,13 @@ def workspace():
         yield made
 
 
-@contextlib.contextmanager
-def waiting_on_b(site, more=""):
-    """Yield the future of a run that waits in a slow task, which ends with the `with` block."""
-    (site.project / "slow.yml").write_text(SLOW)
-    with ThreadPoolExecutor(1) as threads:
-        first = threads.submit(site.type, f"echo $$ >pid && exec {COMMAND} {more}")
-        try:
-            wait_until(lambda: first.done() or site.b.run("ls /tmp/waiting", check=False), "the slow task")
-            assert not first.done(), first.result()[1]
-            yield first
-        finally:
-            site.b.run("touch /tmp/go")
-
-
 @pytest.mark.parametrize("more", [pytest.param("", marks=pytest.mark.ci), "-e redis_ha_delegate_to=redis-c"])
 def test_second_run_and_a_switchover_to_the_host_are_refused_while_the_first_lives(workspace, more):
     with Site(workspace, node_config=['save ""']) as site:
         site.command(site.a, 6379, "SET", "key", "kept")
         site.command(site.b, 6379, "CONFIG", "SET", "replica-priority", "1")
         with waiting_on_b(site, more) as first:
-            status, output = site.type(f"{COMMAND} -e rolling_state_file=of-a-colleague.json")
+            status, output = site.type(f"{SLOW_RUN} -e rolling_state_file=of-a-colleague.json")
             assert (status, "another rolling maintenance is running" in output) == (2, True), output
             status, output = site.type(f"{FAILOVER} -e target=redis-b")
             assert (status, "a rolling maintenance is working on its host" in output) == (2, True), output
@@ -111,7 +83,7 @@ def test_drill_is_refused_during_a_maintenance(workspace):
 def test_same_command_resumes_at_once_after_a_kill(workspace, more):
     with Site(workspace) as site, waiting_on_b(site, more):
         os.kill(int((site.project / "pid").read_text()), signal.SIGKILL)
-        status, output = site.type(f"{COMMAND} {more}")
+        status, output = site.type(f"{SLOW_RUN} {more}")
         assert (status, "resumes the maintenance" in output) == (0, True), output
 
 

@@ -21,7 +21,7 @@ from lab.runners.playbooks import PlaybookRun, Workspace
 from lab.servers.deployment import Deployment
 
 FOLDER = CHECKOUT / "tests" / "releases"
-LAST_RELEASE, LAST_COMMIT = "1.8.0", "c0bacd2d"
+LAST_RELEASE, LAST_COMMIT = "2.0.0", "18b25761"
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 """Where the servers for the examples are."""
 COLLECTION = "redis_ha.sentinel."
