@@ -33,7 +33,7 @@ jobs:
         run: ansible-lint
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
     container:
       image: debian:12
       options: --privileged

@@ -8,7 +8,7 @@
 DOCUMENTATION = r"""
 module: ask_host
 short_description: '[INTERNAL] Ask a host what runs its servers, or why they are not back'
-version_added: 2.1.0
+version_added: 3.0.0
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:

@@ -199,7 +199,7 @@ checks:
     waived_by:
       description: Another check whose waiver also accepts this finding, such as V(persistence). Otherwise empty.
       type: str
-      version_added: 2.1.0
+      version_added: 3.0.0
   sample:
     - name: no_tilt
       status: ok

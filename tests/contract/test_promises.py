@@ -73,3 +73,9 @@ def test_ci_runs_tests_for_every_documented_guarantee(selected: set[str]) -> Non
     run = selected | folders | {f"molecule/{name}" for name in in_ci}
     assert [promise for promise, proofs, *_further in ROWS if not paths(proofs)] == []
     assert [path for _promise, proofs, _further in CI_ROWS for path in paths(proofs) if path not in run] == []
+
+
+def test_ci_runs_every_test_of_the_rolling_role_and_every_transcript_without_a_marker() -> None:
+    tests = [*map(str, ROOT.glob("tests/integration/roles/test_rolling*.py")), "tests/integration/transcripts"]
+    marked_elsewhere = "tests/integration/roles/test_fleet.py"
+    assert files_with_tests([*tests, marked_elsewhere], "not ci") == {marked_elsewhere}

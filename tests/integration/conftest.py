@@ -80,6 +80,24 @@ PARTS = tuple(
 """Groups of tests that run in one process each, apart from the rest of their file. As one piece, such a file would end long after all others."""
 WITHOUT_PLAYBOOKS = tuple(HERE + beginning for beginning in ("bench/", "lab/", "modules/", "pages/test_emergency.py"))
 """Tests that call modules or servers directly, unless they take the fixture `workspace`. All others count as playbook tests."""
+ALWAYS_IN_CI = tuple(HERE + beginning for beginning in ("hosts/", "roles/test_rolling", "transcripts/"))
+"""Tests that break most often. They need no marker, so that a new one cannot be forgotten."""
+TOO_SLOW_FOR_CI = tuple(
+    f"{HERE}hosts/test_{name}.py"
+    for name in (
+        "addresses",
+        "container_owners",
+        "containers",
+        "drill",
+        "examples",
+        "major_upgrade",
+        "packages",
+        "two_runs",
+        "units",
+        "why",
+    )
+)
+"""The exceptions: of these files, CI runs only the marked tests. The rest takes 25 minutes on two cores."""
 
 
 @pytest.fixture(scope="module")
@@ -137,6 +155,12 @@ def mark_playbooks(items: list[pytest.Item]) -> None:
             item.add_marker(pytest.mark.playbook)
 
 
+def mark_for_ci(items: list[pytest.Item]) -> None:
+    for item in items:
+        if item.nodeid.startswith(ALWAYS_IN_CI) and not item.nodeid.startswith(TOO_SLOW_FOR_CI):
+            item.add_marker(pytest.mark.ci)
+
+
 # The markers must be there before pytest selects by them.
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
@@ -146,6 +170,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """
     mark_further_versions(items)
     mark_playbooks(items)
+    mark_for_ci(items)
     sizes = Counter(unit_of(item.nodeid) for item in items)
     limits_s: dict[str, float] = {}
     for item in items:

@@ -17,7 +17,6 @@ from lab.runners.playbooks import Workspace
 RESTART = "ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory -e sentinels=192.0.2.11:26379 -e rolling_maintenance_tasks=restart"
 UPGRADE = "ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory -e sentinels=192.0.2.11:26379 -e rolling_maintenance_tasks=upgrade"
 ONLY_A = " -e rolling_hosts=redis-a"
-pytestmark = pytest.mark.ci
 
 
 @pytest.fixture

@@ -250,7 +250,6 @@ exec {python} "$@"
 """
 
 
-@pytest.mark.ci
 def test_a_host_stays_up_if_the_drain_was_killed(fleet: Deployment, workspace: Workspace, tmp_path: Path) -> None:
     """A module that was killed says nothing, and its masters may still be on the host."""
     python = tmp_path / "python"
@@ -318,7 +317,6 @@ def test_rolling_check_mode_prints_host_order_and_changes_nothing(
     assert not state.exists()
 
 
-@pytest.mark.ci
 def test_rolling_maintenance_runs_with_another_strategy_and_prints_no_terminal_escape_of_a_name(workspace, tmp_path):
     name, environment = "x\x1b]0;y\x07", {"ANSIBLE_STRATEGY": "free"}
     given = {"rolling_maintenance_tasks": "restart", "rolling_services": [], "rolling_hosts": "redis-1"}

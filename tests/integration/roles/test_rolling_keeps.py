@@ -244,7 +244,6 @@ def test_run_warns_that_config_edits_are_lost_only_on_inaccessible_hosts(workspa
         assert ["200000000" in node.config_path.read_text() for node in site.nodes] == [False, True, True]
 
 
-@pytest.mark.ci
 def test_refused_drain_restores_config_edits_and_is_not_reported_again_on_resume(
     workspace: Workspace, tmp_path: Path
 ) -> None:

@@ -20,7 +20,6 @@ from lab.hosts.commands import wait_until
 from lab.hosts.recorder import run_command
 from lab.servers.binaries import find_server, server_environment, specs_to_test
 
-pytestmark = pytest.mark.ci
 SECRET, HASH = "repl-s3cret", "ab12" * 16
 
 

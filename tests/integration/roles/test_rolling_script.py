@@ -69,7 +69,6 @@ def restarted(node: Process) -> tuple[float, int | None]:
     return info["maxmemory"] / MEGABYTE, info.get("master_port")
 
 
-@pytest.mark.ci
 def test_restored_configs_keep_edits_owner_and_mode_and_get_new_replication_roles(
     pair: tuple[Process, Process],
 ) -> None:
@@ -206,7 +205,6 @@ def test_repeating_same_config_edit_after_killed_run_causes_no_conflict(pair: tu
 
 
 @pytest.mark.parametrize("is_put_back", [False, True])
-@pytest.mark.ci
 def test_config_backup_left_by_release_1_1_0_is_restored(pair: tuple[Process, Process], is_put_back: bool) -> None:
     """That release has made a plain copy, and may have been killed while it wrote the file that was to replace the node's."""
     master, replica = pair

@@ -68,7 +68,6 @@ def test_health_check_lists_only_replica_with_low_maxmemory_as_promotion_blocker
     assert blockers() == [(replica.address, "target_too_small")]
 
 
-@pytest.mark.ci
 @pytest.mark.parametrize("phase", ["before", "after"])
 def test_one_run_for_many_masters_finds_what_health_check_finds_for_each(phase):
     def findings(result):

@@ -18,7 +18,7 @@ from lab.transcripts.screen import TextFile, last_error, transcript
 from lab.transcripts.situations import CAUSES, SITUATIONS
 
 # One process runs the whole file. With the longest limit it starts first, and does not end long after the others.
-pytestmark = [pytest.mark.ci, pytest.mark.timeout(3600)]
+pytestmark = pytest.mark.timeout(3600)
 
 
 class Sites(ExitStack):
