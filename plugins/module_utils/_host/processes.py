@@ -59,7 +59,12 @@ class Processes:
         read = (_read(machine, folder) for folder in machine.find("/proc/[0-9]*"))
         self.by_pid: Dict[str, Process] = {it.pid: it for it in read if it.name}
         alike = {pid: it for pid, it in self.by_pid.items() if _is_server(it)}
-        self.servers = {pid: it for pid, it in alike.items() if it.parent not in alike}
+        # A script that starts a Sentinel and then becomes the node leaves one server the parent of the other.
+        self.servers = {
+            pid: it
+            for pid, it in alike.items()
+            if it.parent not in alike or it.title_port not in ("", alike[it.parent].title_port)
+        }
 
     def in_unit(self, unit: str) -> List[Process]:
         return [it for it in self.by_pid.values() if f"/{unit}.service" in it.cgroup]

@@ -14,7 +14,7 @@ import os
 import re
 import secrets
 import zlib
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence, Set
 from pathlib import Path
 from typing import Any
 
@@ -27,6 +27,8 @@ _OF_THE_RUN = re.compile(
     r"(ansible|awx|tower|redis_ha|inventory|role)_.*|__.*|groups|hostvars|vars|omit|play_hosts|playbook_dir|environment"
 )
 """What says how the run logs in or was started. Mending that must not repeat a finished host."""
+_VARYING = re.compile(r"\bnow\(|\bpipe\W+date\b|\|\s*[\w.]*(strftime|random|shuffle|union|intersect|difference)\b")
+"""What makes a template give another value in each run. The filters for sets return their items in any order."""
 _MOST_TEXT_BYTES = 2**20
 """A larger file is a package or an archive, and names no variable."""
 _ROUNDS = 600_000
@@ -47,10 +49,34 @@ def given_to_tasks(variables: Variables, sources: Sequence[str]) -> dict[str, An
     for content in (it.read_bytes() for it in files if it.is_file() and os.access(it, os.R_OK)):
         checksums.append(zlib.crc32(content))
         named.update(map(bytes.decode, re.findall(rb"\w+", content) if len(content) < _MOST_TEXT_BYTES else ()))
-    named -= Inventory(variables.all).set_by_tasks(variables.all["inventory_hostname"]).keys()
-    names = (variables.extra | (named & variables.all.keys())) - (all_names() - {"rolling_packages"})
-    values = {name: _value(variables, name) for name in names if not _OF_THE_RUN.fullmatch(name)}
+    results = Inventory(variables.all).set_by_tasks(variables.all["inventory_hostname"]).keys()
+    given = (variables.extra | (variables.all.keys() - results)) - (all_names() - {"rolling_packages"})
+    counted = {name for name in given if not _OF_THE_RUN.fullmatch(name)}
+    values = steady_values(variables, counted & (variables.extra | named), counted)
     return values | {f"file {number}": it for number, it in enumerate(checksums[1:])}
+
+
+def steady_values(variables: Variables, names: Iterable[str], counted: Set[str]) -> dict[str, Any]:
+    """Return the values of these variables, in a form that is the same in each run unless the user has changed them.
+
+    A variable that varies by itself is given by its template, and by the ``counted`` variables that it is made of.
+    """
+
+    def template(name: str) -> str:
+        text = json.dumps(variables.raw(name), skipkeys=True, default=lambda _encrypted: "")
+        return text if re.search("{[{%]", text) else ""
+
+    def parts(name: str) -> list[str]:
+        found = [name]
+        for it in found:
+            found += set(re.findall(r"\w+", template(it))).intersection(counted).difference(found)
+        return found
+
+    def varies(name: str) -> bool:
+        return any(_VARYING.search(template(it)) for it in parts(name))
+
+    wanted = {part for name in names for part in (parts(name) if varies(name) else [name])}
+    return {name: variables.raw(name) if varies(name) else _value(variables, name) for name in wanted}
 
 
 def digest(given: Mapping[str, Any], earlier: str) -> str:
