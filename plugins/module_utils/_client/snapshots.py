@@ -414,7 +414,9 @@ def _with_missing_commands(
     pool: ConnectionPool, snapshots: Iterable[Snapshot], known: Mapping[Address, NodeView], keep_open: bool
 ) -> dict[Address, NodeView]:
     """Return the replicas that lack commands which their masters have run, with those commands in their profiles."""
-    groups = [[known[it.address] for it in own_nodes(snapshot) if it.address in known] for snapshot in snapshots]
+    # Two names may monitor the same nodes, and a client must stay in one thread.
+    left = dict(known)
+    groups = [[left.pop(it.address) for it in own_nodes(snapshot) if it.address in left] for snapshot in snapshots]
 
     def compare(index: int) -> dict[Address, NodeView]:
         nodes = {node.address: (node, node.profile) for node in groups[index] if node.profile}

@@ -10,6 +10,7 @@ from functools import partial
 from typing import Any
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client import snapshots
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.error_translation import ClosedError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.snapshots import (
     ask_sentinels,
@@ -358,3 +359,12 @@ def test_node_lost_before_settings_query_is_listed_as_unreachable() -> None:
         node_of("cache-0"): "",
         node_of("cache-0", 1): "unreachable",
     }
+
+
+def test_nodes_with_two_names_are_asked_for_their_commands_by_one_thread(monkeypatch: pytest.MonkeyPatch) -> None:
+    asked = []
+    monkeypatch.setattr(snapshots, "missing_on_replicas", lambda _replicas, master, _of: asked.append(master) or {})
+    pool = ManyMastersPool([S1], three(names(1)))
+    (seen,) = take_snapshots(pool, names(1), settings=False).values()
+    with_settings(pool, {"old": seen, "new": seen}, probe={"PING": ("PING",)})
+    assert [it.address for it in asked] == [node_of("cache-0")]
