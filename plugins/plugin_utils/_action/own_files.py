@@ -190,6 +190,9 @@ class OwnFilesAction(LiveAction):
         own = Inventory(task_vars).variables(host, play=play_of(self._task), task=self._task)
         variables = {**task_vars, "ansible_delegated_vars": {host: own}}
         action._connection = connect(task, self._templar, variables, self._play_context, becomes=True)
+        if action._connection.transport == "local":
+            # Otherwise a password for become makes the input a terminal, and the script is never sent.
+            action._connection.set_option("pipelining", True)
         return action, variables
 
 
@@ -202,7 +205,9 @@ def _run_calls(
     execute: Callable[..., Any], calls: Sequence[str], results: dict[str, dict[str, Any]], host: str
 ) -> None:
     with _noting_failure(results, host):
-        done = [execute(f"/bin/sh -s -- {it}", in_data=_SCRIPT.read_bytes()) for it in calls]
+        script = _SCRIPT.read_bytes()
+        # With ssh -tt, the input is a terminal. It has no end, and the shell would mix its prompts into the answer.
+        done = [execute(f"head -c {len(script)} | /bin/sh -s -- {it}", in_data=script) for it in calls]
         said = {stream: "".join(it[stream] for it in done) for stream in ("stdout", "stderr")}
         results[host] = {"rc": max(abs(it["rc"]) for it in done), **said}
 

@@ -6,12 +6,16 @@
 from __future__ import annotations
 
 import json
+import os
 
 import pytest
 
+from lab import Deployment
+from lab.errors import NotAvailableError
 from lab.hosts.commands import wait_until
 from lab.hosts.container_site import DOCKER, NODE, ContainerSite
 from lab.hosts.site import GROUP, Site
+from lab.runners.playbooks import Workspace
 
 pytestmark = pytest.mark.timeout(900)
 FILE = "/etc/redis/redis.conf"
@@ -73,6 +77,8 @@ def test_drain_and_move_back_keep_edits_and_still_save_run_time_values_of_unedit
             site.command(host, 6379, "CONFIG", "SET", "maxclients", "888")
         site.b.run(f"chmod 600 {FILE}")
         site.c.run(f"echo 'timeout 555' >>{FILE}")
+        # As for sudo's requiretty. The script then arrives through a terminal.
+        site.inventory.write_text(site.inventory.read_text().replace("redis-c ", "redis-c ansible_ssh_extra_args=-tt "))
 
         run(
             site,
@@ -122,3 +128,24 @@ def test_hosts_that_do_not_answer_or_refuse_become_are_named_once_and_stop_no_sw
         assert (site.master() is site.a, "\ntimeout 555" in site.a.read(FILE)) == (False, True)
         assert [said.count(f"On {host.name}, ") for host in site.hosts] == [0, 1, 1], said
         assert said.count(FILE) == 2, said
+
+
+def test_edits_are_kept_over_a_local_connection_with_a_password_for_become():
+    if os.geteuid():
+        raise NotAvailableError("only root may use su without the right password")
+    hosts = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
+    with Deployment(host=hosts, down_after_ms=10_000) as deployment, Workspace(pipelining=False) as workspace:
+        for node in deployment.nodes():
+            node.config_path.write_text(f"{node.config_path.read_text()}\ntimeout 555\n")
+        variables = {"redis_ha_master_name": "mymaster", "redis_ha_sentinels": deployment.sentinel_addresses}
+        variables |= {"ansible_become_method": "su", "ansible_become_password": "unused", "failover_report": False}
+        play = {"hosts": "all", "gather_facts": False, "vars": variables, "roles": ["redis_ha.sentinel.failover"]}
+        (workspace.folder / "site.yml").write_text(json.dumps([play]))
+
+        status, output = workspace.type(
+            f"ansible-playbook -i {','.join(hosts)} -c local -e ansible_python_interpreter={workspace.python} site.yml",
+            ANSIBLE_BECOME_ALLOW_SAME_USER="1",
+        )
+
+        assert (status, deployment.master() is deployment.nodes()[0]) == (0, False), output
+        assert ["\ntimeout 555" in node.config_path.read_text() for node in deployment.nodes()] == [True] * 3, output
