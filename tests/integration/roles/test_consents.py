@@ -89,7 +89,7 @@ def test_refusal_of_a_loss_names_the_variable_that_accepts_it(skipped, play, pla
 def test_replicas_that_cannot_take_over_refuse_no_run_in_which_the_master_stays(play):
     with Deployment(host=HOSTS, down_after_ms=30_000) as deployment:
         master, replica, _other = deployment.nodes()
-        master.command("ACL", "SETUSER", "cron", "on", ">secret")
+        master.command("ACL", "SETUSER", "cron", "on", ">secret", "~*", "+@all")
         for given in ({"target": master.address}, {"avoid": replica.host}):
             stayed = play("failover", deployment, **given)
             assert (stayed.succeeded, "a switchover would be refused" in stayed.stdout) == (True, True), stayed.stdout
@@ -166,7 +166,7 @@ def test_drill_is_refused_if_the_priorities_make_sentinel_promote_a_replica_that
     with Deployment(host=HOSTS, down_after_ms=30_000) as deployment:
         master, preferred, other = deployment.nodes()
         for node in (master, other):
-            node.command("ACL", "SETUSER", "cron", "on", ">secret")
+            node.command("ACL", "SETUSER", "cron", "on", ">secret", "~*", "+@all")
         assert play("drill", deployment, check=True).succeeded
         preferred.command("CONFIG", "SET", "replica-priority", 1)
         assert "Sentinel would promote a replica that cannot take over" in play("drill", deployment).message
