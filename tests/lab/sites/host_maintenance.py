@@ -165,7 +165,7 @@ class Restarter(WebServer):
         self._away = away
         self.restarted: list[str] = []
         self.started_with: dict[Process, int | None] = {}
-        """The port of the master that each node followed right after its restart."""
+        """The port of the master that each node followed when it started."""
         self.refuses: set[str] = set()
         self.keeps_down: set[str] = set()
         super().__init__(self._answer)
@@ -186,7 +186,10 @@ class Restarter(WebServer):
         if host in self.keeps_down:
             return
         for node in nodes:
-            self.started_with[node] = node.command("INFO", "replication").get("master_port")
+            info = node.command("INFO", "all")
+            # The run's watcher may have been faster than this question.
+            was_told = "cmdstat_replicaof" in info or "cmdstat_slaveof" in info
+            self.started_with[node] = None if was_told else info.get("master_port")
         self._away.runs(nodes)
         shorten_sentinel_info_period([process for process in there if process.role == "sentinel"])
         self.restarted.append(host)
