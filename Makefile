@@ -32,7 +32,7 @@ CI_LINTERS := sanity-ci lint floor changelog licences
 STAGES := contract timed modules playbooks
 ALL := $(LINTERS) coverage $(STAGES) molecule
 RELEASE := python tests/tools/release.py "$(VERSION)" "$(REPOSITORY)" --issues="$(ISSUES)" --documentation="$(DOCUMENTATION)"
-# With UNIT=coverage, make test runs the same unit tests with the newest Python, and measures their coverage.
+# With UNIT=coverage, make test also measures the coverage of the unit tests.
 UNIT := unit
 
 .PHONY: help

@@ -24,14 +24,14 @@ jobs:
           - 3.11-2.19
           - 3.13-2.20
           - 3.14-2.21
-          - 3.14-2.22
+          - 3.15-2.22
     runs-on: ubuntu-latest
     timeout-minutes: 240
     container:
-      image: debian:12
+      image: python:3.15-slim-bookworm
     steps:
       - name: Install what it takes to check out and to begin
-        run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates git make python3
+        run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates git make
       - uses: actions/checkout@v7
       - name: Let root work in what the runner checked out
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"

@@ -32,11 +32,11 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 360
     container:
-      image: debian:12
+      image: python:3.15-slim-bookworm
       options: --privileged
     steps:
       - name: Install what it takes to check out and to begin
-        run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates git make python3
+        run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates git make
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # Some tests run the last release.

@@ -19,10 +19,10 @@ jobs:
     runs-on: ubuntu-latest
     environment: galaxy
     container:
-      image: debian:12
+      image: python:3.15-slim-bookworm
     steps:
       - name: Install what it takes to check out and to begin
-        run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates git make python3
+        run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates git make
       - uses: actions/checkout@v7
       - name: Let root work in what the runner checked out
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# Runs `.ci/run` on a bare Debian 12, with each change and every week, because new versions appear without a commit here.
+# Runs `.ci/run` on a bare Debian 12 with Python 3.15, with each change and every week, because new versions appear without a commit here.
 # The container is privileged because the tests start a Docker engine in namespaces of its own.
 ---
 name: Test
@@ -20,8 +20,12 @@ jobs:
   lint:
     runs-on: ubuntu-latest
     timeout-minutes: 15
+    container:
+      image: python:3.15-bookworm
     steps:
       - uses: actions/checkout@v7
+      - name: Let root work in what the runner checked out
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Install the linters
         run: |
           python3 -m venv .venv
@@ -35,7 +39,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     container:
-      image: debian:12
+      image: python:3.15-slim-bookworm
       options: --privileged
     steps:
       - name: Install what it takes to check out

@@ -78,6 +78,7 @@ CASES = (
     Case("3.14", "2.20"),
     Case("3.14", "2.21"),
     Case("3.14", "2.22"),
+    Case("3.15", "2.22"),
 )
 ENDS = (CASES[0], CASES[-1])
 """The oldest and the newest case."""

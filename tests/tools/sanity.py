@@ -157,7 +157,7 @@ def judge(core: Core, archive: Path, words: Sequence[str]) -> int:
     """
     in_use = f"{sys.version_info.major}.{sys.version_info.minor}"
     version = core.python(in_use)
-    python = Path(sys.executable) if version == in_use else interpreter(version, LOG)
+    python = interpreter(version, LOG)
     oldest = oldest_python() if core == ends(CASES)[0] else None
     environment = HOME / f"core-{core.version}"
     make_environment((core.requirement,), environment, python, LOG)

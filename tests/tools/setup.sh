@@ -35,34 +35,23 @@ logged() {
 }
 
 usable_python() {
-  "$1" -c 'import sys; sys.exit(not (3, 11) <= sys.version_info[:2] <= (3, 14))' 2>/dev/null
+  "$1" -c 'import sys; sys.exit(sys.version_info[:2] != (3, 15))' 2>/dev/null
 }
 
 can_install() {
   [ "$purpose" != quick ] && [ "$purpose" != test ] && [ "$(id -u)" -eq 0 ] && command -v apt-get >/dev/null
 }
 
-has_venv_module() {
-  "$1" -c 'import ensurepip, venv' 2>/dev/null
-}
-
-# ansible-core 2.19 runs on Python 3.11 to 3.13, and 2.20 on 3.14. Python 3.11 comes first because Debian 12 has it. Debian's own comes before another
-# one in PATH because it is optimised with profiles. With a Python that was built without them, the tests take 14 % more processor time.
 find_python() {
-  local debian=/usr/bin/python3.11 candidate
-  if [ -z "${PYTHON:-}" ] && usable_python "$debian" && ! has_venv_module "$debian"; then
-    # If Debian's Python cannot have its module venv, another Python is taken.
-    { can_install && (install_packages python3.11-venv) >&2; } || debian=
-  fi
-  for candidate in ${PYTHON:+"$PYTHON"} ${debian:+"$debian"} python3.11 python3.13 python3.12 python3.14 python3; do
-    # A Python without venv is of use only if that can be installed. If no other is left, the last one leads to the advice.
-    if usable_python "$candidate" && { can_install || has_venv_module "$candidate" || [[ $candidate = python3 || $candidate = "${PYTHON:-}" ]]; }; then
+  local candidate
+  for candidate in ${PYTHON:+"$PYTHON"} python3.15 python3; do
+    if usable_python "$candidate"; then
       # The result is the interpreter itself, not a wrapper that picks one by environment variables.
       "$candidate" -c 'import os, sys; print(os.path.realpath(sys.executable))'
       return
     fi
   done
-  die 'needs Python 3.11, 3.12, 3.13 or 3.14 (PYTHON=/path/to/python chooses one)'
+  die 'needs Python 3.15 (PYTHON=/path/to/python chooses one)'
 }
 
 # Installs Debian packages, for what PyPI does not have.
@@ -111,8 +100,8 @@ install_engine() {
 # A venv gets pip only with ensurepip, which Debian keeps in a separate package.
 ensure_venv_module() {
   local python=$1
-  has_venv_module "$python" && return
-  install_packages "$("$python" -c 'import sys; print("python%d.%d-venv" % sys.version_info[:2])')"
+  "$python" -c 'import ensurepip, venv' 2>/dev/null && return
+  install_packages python3.15-venv
 }
 
 # Some tests need more than Python: Node.js for its Redis clients, a browser to look at the report, Docker for hosts in containers, and
@@ -140,6 +129,7 @@ ensure_test_tools() {
 }
 
 # The tests need only the Docker and AWX collections from the package `ansible`. Installing all of its hundred collections would slow down every tool.
+# Its newest version has no AWX collection.
 ensure_collections() {
   local python=$1 there=$cache/collections/ansible_collections missing=() name work
   for name in awx/awx community/docker community/library_inventory_filtering_v1; do

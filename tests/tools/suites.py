@@ -101,8 +101,7 @@ _IN_AMPLE_MEMORY = _IN_MEMORY if _IN_MEMORY and shutil.disk_usage("/dev/shm").fr
 
 SCENARIOS = "python tests/tools/scenarios.py"
 UNIT = Pytest(["tests/unit"])
-# From Python 3.14 on, measuring coverage costs hardly anything. With an older Python, it doubles the time.
-COVERAGE = replace(UNIT, options=["--cov", "--cov-report="], case=ENDS[1])
+COVERAGE = replace(UNIT, options=["--cov", "--cov-report="])
 CONTRACT = Pytest(["tests/contract"], variables=_IN_AMPLE_MEMORY)
 # These tests often wait for servers. tests/integration/conftest.py says which of them share a process.
 INTEGRATION = Pytest(["tests/integration"], processes=6, variables=_IN_AMPLE_MEMORY)

@@ -13,6 +13,7 @@ import os
 import shutil
 import subprocess
 import sys
+import sysconfig
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -51,11 +52,13 @@ def run_logged(
 
 
 def interpreter(version: str, log: Path) -> Path:
-    """Return a Python of this version: Debian's, or that of conda-forge if Debian's cannot be had.
+    """Return a Python of this version: the one in use, or else Debian's, or else that of conda-forge.
 
     Raises:
-        NotAvailableError: Neither can be had.
+        NotAvailableError: None can be had.
     """
+    if version == sysconfig.get_python_version():
+        return Path(sys.executable).resolve()
     # Linters and suites run in parallel, and may need it at the same moment.
     with install_lock(f"python-{version}"):
         try:
