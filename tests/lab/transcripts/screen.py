@@ -19,6 +19,8 @@ _OF_ANSIBLE = (
     r" *\n",
 )
 _OF_TASKS = (r"(PLAY|TASK) .*\n", r"(ok|changed|skipping|included): .*\n")
+_UNSHOWN_KEYS = ("changed", "msg", "failed_when_suppressed_exception")
+"""Newer versions of Ansible add the last one to a failed result."""
 _PROGRESS = r" +\d+\.\d+ s  .*\n"
 """Live progress. Which of these lines appear depends on how long a step takes."""
 _IF_BUSY = (
@@ -53,7 +55,7 @@ class TextFile(SingleFileSnapshotExtension):
 def _failure(line: re.Match[str]) -> str:
     """Show the JSON of a failed task with real line breaks."""
     result = json.loads(line[1])
-    more = [f"  {key}: {value}" for key, value in result.items() if key not in ("changed", "msg")]
+    more = [f"  {key}: {value}" for key, value in result.items() if key not in _UNSHOWN_KEYS]
     return "\n".join([f"fatal: {result['msg']}", *more])
 
 
@@ -66,6 +68,8 @@ def last_error(output: str) -> str:
 def _steady_tasks(output: str) -> str:
     """Shorten the banners and paths, and sort the hosts that run a task at the same time."""
     output = re.sub(r"^(PLAY|TASK) \[(?:redis_ha\S+ : )?(.*)\] \*+$", r"\1 \2", output, flags=re.MULTILINE)
+    # Some versions of Ansible add the address to the delegate of a loop's item.
+    output = re.sub(r"( -> [\w-]+)\([\d.]+\)(?=\] => )", r"\1", output)
     output = re.sub(r"^included: \S+/", "included: ", output, flags=re.MULTILINE)
     return re.sub(
         r"(^ok: \[\S+\]\n)+", lambda lines: "".join(sorted(lines[0].splitlines(True))), output, flags=re.MULTILINE
