@@ -90,14 +90,21 @@ TOO_SLOW_FOR_CI = tuple(
         "containers",
         "drill",
         "examples",
+        "foreign_servers",
+        "left_behind",
+        "logins",
         "major_upgrade",
+        "next_host",
         "packages",
+        "second_master",
+        "second_run",
+        "templates",
         "two_runs",
         "units",
         "why",
     )
 )
-"""The exceptions: of these files, CI runs only the marked tests. The rest takes 25 minutes on two cores."""
+"""The exceptions: of these files, CI runs only the marked tests. The rest takes over half an hour on two cores."""
 
 
 @pytest.fixture(scope="module")

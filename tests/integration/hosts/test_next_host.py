@@ -30,6 +30,7 @@ def test_min_replicas_to_write_that_cannot_be_met_refuses_the_plan(workspace):
         assert roll(site, "restart", check=True).succeeded
 
 
+@pytest.mark.ci
 def test_upgrade_that_makes_the_dir_read_only_stops_at_the_first_host(workspace):
     with Site(workspace) as site:
         site.b.run(f"""

@@ -79,6 +79,7 @@ def forbid_lending(site: Site) -> None:
     site.a.run(f"mv {FILE} {FILE}.real; ln -s {FILE}.real {FILE}")
 
 
+@pytest.mark.ci
 def test_own_tasks_that_reset_both_files_lose_no_write(workspace):
     with Site(workspace) as site:
         site.a.run("cp /etc/redis/sentinel.conf /root/")

@@ -32,6 +32,7 @@ TAG = """
 """
 
 
+@pytest.mark.ci
 def test_finished_host_is_repeated_only_for_other_values_and_the_history_tells_each_stop(workspace):
     with Site(workspace) as site:
         (site.project / "tag.yml").write_text(TAG)
