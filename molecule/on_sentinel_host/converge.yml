@@ -81,11 +81,13 @@
           - failover_result.outcome == 'switched'
           - failover_result.old_master == left.new_master
           - here.stdout_lines == ['topology_info ' ~ ran_with, 'health_check ' ~ ran_with, 'failover ' ~ ran_with]
-          # The role first finds out whether the hosts are one deployment. An unguarded move asks once more, for its lock.
-          - there.stdout_lines == ['topology_info', 'health_check', 'topology_info', 'failover', 'health_check'] | map('regex_replace', '$', ' ' ~ ran_with)
+          - there.stdout_lines == of_the_role | map('regex_replace', '$', ' ' ~ ran_with)
         fail_msg: "{{ {'here': here.stdout_lines, 'there': there.stdout_lines} | to_nice_json }}"
         quiet: true
       vars:
         seen: "{{ topology.masters[master_name] }}"
         others: "{{ sentinels[1:] }}"
+        # The role first finds out whether the hosts are one deployment. In an own play, a dry run and a query find the
+        # nodes' files to keep. An unguarded move asks once more, for its lock.
+        of_the_role: [topology_info, health_check, failover, topology_info, topology_info, failover, health_check]
         ran_with: "{{ python }} {{ redis_py }} /usr/bin/python3"

@@ -15,7 +15,7 @@ asked='connected_clients|client_recent_|pubsub_|total_connections_|total_command
 asked="$asked|expire_cycle_cpu_|keyspace_misses|total_error_replies|errorstat_|latency_percentiles_|acl_access_denied_|reply_buffer_"
 # These commands ask, subscribe, log in or queue, or replicas and Sentinels use them among themselves. A refused command has not run.
 questions='info|role|ping|auth|hello|multi|exec|discard|publish|subscribe|psubscribe|replconf|psync|pfcount|module.list|config.get|acl.dryrun|acl.log|acl.list'
-questions="$questions|client.help|client.setname|client.setinfo|client.id|client.list|sentinel.(master|masters|replicas|slaves|sentinels|myid)"
+questions="$questions|command.info|client.help|client.setname|client.setinfo|client.id|client.list|sentinel.(master|masters|replicas|slaves|sentinels|myid)"
 questions="$questions|sentinel.(ckquorum|config|get-master-addr-by-name|is-master-down-by-addr)"
 # Fields that change by themselves in a row, which holds what a Sentinel knows of a server.
 of_a_row='link-|last-|info-refresh=|role-reported-time=|slave-repl-offset='
