@@ -51,7 +51,9 @@ def test_every_supported_ansible_core_is_tested_with_each_change() -> None:
     run = [case for case in CASES if case.name in tested]
     assert {case.core for case in run} == {case.core for case in CASES}
     assert {case.name for case in run} == set(tested)
-    assert {case.python for case in run} <= set(SUITES)
+    # The job has no micromamba, so each Python must come from its image or from Debian.
+    of_the_image = workflow["jobs"]["versions"]["container"]["image"].removeprefix("python:").partition("-")[0]
+    assert {case.python for case in run} <= {*SUITES, of_the_image}
 
 
 def test_ansible_test_can_load_every_unit_test():

@@ -3,7 +3,7 @@
 
 """The cases of the version matrix, and their environments. matrix_tests.py says which tests each of them runs.
 
-The interpreters are Debian's, unpacked below .cache/interpreters. This needs no root, and changes nothing else on the machine. Debian has
+The older interpreters are Debian's, unpacked below .cache/interpreters. This needs no root, and changes nothing else on the machine. Debian has
 no Python 3.12: that of conda-forge is used, which needs micromamba. Without it these cases are skipped.
 """
 
