@@ -8,6 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible import constants
 from ansible.errors import AnsibleConnectionFailure
+from ansible.playbook.block import Block
 from ansible.playbook.play_context import PlayContext
 from ansible_collections.redis_ha.sentinel.plugins.action.health_check import ActionModule
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model import hints
@@ -40,7 +41,9 @@ class RoleTask(Started):
     """A task of a role, under the name of any action. `hosts` has the result of each host, or how it fails."""
 
     def __init__(self, action, folder="roles", **hosts):
-        super().__init__(ActionModule, {}, action=action, connection="ssh", become_method="sudo")
+        super().__init__(ActionModule, {}, action=action, connection="local", become_method="sudo")
+        self.task._parent = Block()
+        self.task._parent.connection = "ssh"
         self.hosts, self.ran_on, self.warnings = hosts, [], []
         self.task.get_path = lambda: f"{COLLECTION}/{folder}/main.yml:1"
         self.task.get_play = lambda: None

@@ -1,0 +1,88 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which hosts an own play logs in to for the nodes' files. The connections are Ansible's own, and are never opened."""
+
+from __future__ import annotations
+
+import pytest
+from ansible import constants
+from ansible.errors import AnsibleConnectionFailure
+from ansible.playbook.block import Block
+from ansible.playbook.play_context import PlayContext
+from ansible_collections.redis_ha.sentinel.plugins.action.failover import ActionModule
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.pending_edits import NodeFile
+from unit.actions import Started
+from unit.inventory import NoTemplates, site
+
+PATH = "/etc/redis/redis.conf"
+FILES = [NodeFile(host, PATH, 7, address=f"{host}:6379") for host in ("stg1", "stg2")]
+COPIED, NO_ROUTE = f"copied {PATH}\n", AnsibleConnectionFailure("no route")
+
+
+class OwnPlay(Started):
+    """A switchover that runs on the controller, in a play over SSH. `answers` has what each call on a host will print or raise."""
+
+    def __init__(self, monkeypatch):
+        super().__init__(ActionModule, {}, connection="local", become_method="sudo")
+        self.task._parent = Block()
+        self.task._parent.connection = "ssh"
+        self.plugin._templar, self.plugin._play_context = NoTemplates(), PlayContext()
+        self.variables = {**site(monkeypatch), "ansible_play_hosts": ["stg1", "stg2"]}
+        self.answers, self.calls, self.logins = {}, {}, set()
+
+        def execute(action, command, **_options):
+            host, connection = action._task.delegate_to, action._connection
+            self.logins.add((connection.transport, connection.become.name))
+            self.calls.setdefault(host, []).append(command.partition(" -- ")[2].split()[0])
+            if isinstance(answer := self.answers[host].pop(0), Exception):
+                raise answer
+            return {"rc": 0, "stdout": answer, "stderr": ""}
+
+        monkeypatch.setattr(ActionModule, "_low_level_execute_command", execute)
+
+    def keeping(self, **answers):
+        self.answers = answers
+        return self.plugin.keeping(FILES, self.variables)
+
+    def has_left_copies(self):
+        return self.plugin.has_left_copies(self.variables)
+
+
+@pytest.fixture
+def play(monkeypatch, tmp_path):
+    monkeypatch.setattr(constants, "ANSIBLE_HOME", str(tmp_path))
+    return OwnPlay(monkeypatch)
+
+
+def test_hosts_are_reached_by_the_connection_of_the_play_and_only_an_edited_file_gets_its_content_back(play):
+    with play.keeping(stg1=[COPIED, ""], stg2=[f"{COPIED}unedited {PATH}\n", ""]):
+        assert play.has_left_copies()
+    assert play.logins == {("ssh", "sudo")}
+    assert play.calls == {"stg1": ["keep", "put_back_edits"], "stg2": ["keep", "put_back_mode"]}
+    assert (play.terminal.errors, play.has_left_copies()) == ([], False)
+
+
+def test_host_that_is_unreachable_or_has_left_the_play_gets_one_warning_and_no_second_login(play):
+    play.variables["ansible_play_hosts"] = ["stg1"]
+    with play.keeping(stg1=[NO_ROUTE]):
+        assert not play.has_left_copies()
+    assert play.calls == {"stg1": ["keep"]}
+    assert play.terminal.errors == [
+        f"On {host}, a switchover may erase the pending edits, owner and mode of {PATH}: {why}"
+        for host, why in (("stg1", "no route"), ("stg2", "the host has failed earlier in the play"))
+    ]
+
+
+def test_copy_on_a_host_that_is_lost_during_the_switchover_waits_for_the_next_run(play):
+    with play.keeping(stg1=[COPIED, NO_ROUTE], stg2=[COPIED, ""]):
+        assert play.terminal.errors == []
+    assert play.terminal.errors == [f"On stg1, the next run will restore the pending edits of {PATH}: no route"]
+    assert play.has_left_copies()
+
+
+@pytest.mark.parametrize(("end", "is_put_back"), [(RuntimeError, True), (KeyboardInterrupt, False)])
+def test_files_are_put_back_after_an_error_but_not_while_the_module_may_still_run(play, end, is_put_back):
+    with pytest.raises(end), play.keeping(stg1=[COPIED, ""], stg2=[COPIED, ""]):
+        raise end
+    assert ("put_back_edits" in play.calls["stg1"], play.has_left_copies()) == (is_put_back, not is_put_back)
