@@ -41,7 +41,8 @@ def connect(task: Any, templar: Any, task_vars: dict[str, Any], previous: Any, b
     context = context.set_task_and_variable_override(task, task_vars, templar)
     context.remote_addr = evaluate(templar, host_vars.get("ansible_host")) or task.delegate_to
     # ansible-core 2.22 overwrites the task's keyword with the connection in use, which may be the controller's.
-    context.connection = evaluate(templar, host_vars.get("ansible_connection") or task._parent.connection)
+    of_the_play = task._parent.connection
+    context.connection = evaluate(templar, host_vars.get("ansible_connection")) or evaluate(templar, of_the_play)
     connection, _found = loader.connection_loader.get_with_context(
         context.connection, context, new_stdin=None, task_uuid=task._uuid, ansible_playbook_pid=str(os.getppid())
     )

@@ -94,6 +94,14 @@ def test_fallback_delegate_uses_own_connection_settings_and_is_tried_first_after
     assert delegates_of(NoTemplates(), variables) == ["stg3", "stg1", "stg2"]
 
 
+@pytest.mark.parametrize(("evaluated", "transport"), [("local", "local"), ("", "ssh"), (None, "ssh")])
+def test_delegate_whose_connection_is_a_blank_template_gets_that_of_the_play(task_vars, evaluated, transport):
+    task, template = RoleTask("failover", stg1=DEAD), "{{ own_connection }}"
+    task.plugin._templar.template = lambda it: {"value": evaluated} if it == {"value": template} else it
+    assert "failed" not in task.run(**task_vars(inventory={"stg2": {"ansible_connection": template}}))
+    assert (task.ran_on, task.plugin._connection.transport) == (["stg2"], transport)
+
+
 @pytest.mark.parametrize(
     ("action", "ran_on", "error"), [("failover", ["stg1"], "delegate_lost"), ("health_check", ["stg1", "stg2"], None)]
 )
