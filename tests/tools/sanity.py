@@ -174,8 +174,6 @@ def judge(core: Core, archive: Path, words: Sequence[str]) -> int:
     with tempfile.TemporaryDirectory(prefix="sanity-") as folder:
         target = Path(folder) / "ansible_collections" / "redis_ha" / "sentinel"
         with tarfile.open(archive) as content:
-            # Python 3.11.2 of Debian 12 has no extraction filters yet.
-            content.extraction_filter = getattr(tarfile, "data_filter", None)
             content.extractall(target)
         command = [str(environment / "bin" / "ansible-test"), "sanity", "--requirements", "--color", "no"]
         command += ["--target-python", version, *(["--target-python", FLOOR] if oldest else []), *words]
