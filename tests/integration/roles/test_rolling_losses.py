@@ -52,7 +52,8 @@ def test_unsaved_user_stops_at_the_first_replica_although_the_master_is_not_to_m
 
 def test_tasks_that_restart_every_server_stop_the_run_at_the_first_host(workspace, tmp_path):
     with site_of(workspace, tmp_path, node_config=["appendonly yes"]) as site:
-        restarts = ({"uri": {"url": f"{site.restarter.url}/{host}", "use_proxy": False}} for host in HOSTS)
+        # The master comes last. Its restart causes full resyncs, and a node ignores SIGTERM until its new file is written.
+        restarts = ({"uri": {"url": f"{site.restarter.url}/{host}", "use_proxy": False}} for host in reversed(HOSTS))
         stopped = site.roll(rolling_maintenance_tasks=site.tasks("all.yml", *restarts))
         assert stopped.message.startswith("Stopped at redis-2"), stopped.stdout
         assert "restarted as a master, without a switchover" in stopped.message
