@@ -105,6 +105,9 @@ def test_host_is_due_for_a_replaced_library_but_not_for_another_replaced_program
         run = roll(site, "upgrade", **ONLY_B)
         assert "redis-b: is due, because a server runs a program or library that has been replaced" in plan_of(run)
         assert (run.succeeded, starts_since(site, before)) == (True, ONCE_ON_B), run.stdout
+        site.b.run("systemctl stop redis-server")
+        second_upgrade_does_nothing(site, **ONLY_B)
+        assert ("redis-b", 6379) not in site.processes()
 
 
 def test_upgrade_that_dnf_cannot_do_is_refused_before_the_master_moves_and_the_history_says_why(workspace):

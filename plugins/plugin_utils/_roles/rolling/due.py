@@ -18,6 +18,7 @@ from .look import Look, services_to_restart
 from .state_file import Record, with_checksums
 
 _NOT_KNOWN = "the run cannot tell whether it is up to date"
+_STOPPED = "a server is stopped"
 
 
 def with_due_hosts(
@@ -34,12 +35,17 @@ def with_due_hosts(
     due = {host: why_due(look) for host, look in asked.items()}
     # Where the host has told, that counts. Only otherwise does a changed rolling_packages repeat a finished host.
     again = {host: why for host, why in again.items() if due.get(host, _NOT_KNOWN) == _NOT_KNOWN}
-    again |= {host: due[host] for host in record.done if due.get(host, "") not in ("", _NOT_KNOWN)}
+    again |= {host: due[host] for host in record.done if due.get(host, "") not in ("", _NOT_KNOWN, _STOPPED)}
     done = [host for host in record.done if host not in again]
-    skipped = [host for host in record.hosts if due.get(host) == "" and host not in done]
+    left = [host for host in record.hosts if host not in done]
+    # Somebody may have stopped that server on purpose. It is started only so that another host can go down.
+    is_idle = all(due.get(host) in ("", _STOPPED) for host in left)
+    skipped = [host for host in left if is_idle or due.get(host) == ""]
     reasons = [(host, f"is maintained again, because {why}") for host, why in again.items()]
-    reasons += [(host, f"is due, because {why}") for host, why in due.items() if why and host not in record.done]
-    reasons += [(host, "is left alone, because it is up to date") for host in skipped]
+    reasons += [(host, f"is due, because {why}") for host, why in due.items() if host not in (*record.done, *skipped)]
+    reasons += [
+        (host, "is left alone, because it is up to date" + f", but {due[host]}" * bool(due[host])) for host in skipped
+    ]
     hosts = tuple(host for host in record.hosts if host not in skipped)
     lines = [f"{abridged(them)}: {reason}" for reason, them in grouped(reasons).items()]
     return replace(revised, hosts=hosts, done=tuple(done), skipped=tuple(skipped)), lines
@@ -49,10 +55,16 @@ def why_due(look: Look) -> str:
     """Return why an upgrade has work to do on a host whose package manager was asked; empty if it has none."""
     if look.has_updates:
         return "a package is missing or has a newer version"
-    pids = [look.containers[it].server_pid if it in look.containers else str(it.pid) for it in look.servers]
+    running = [it for it in look.servers if it.pid]
+    pids = [look.containers[it].server_pid if it in look.containers else str(it.pid) for it in running]
+    # A server that does not answer may be any of the host's processes.
+    if len(running) < len(look.servers):
+        pids += [it.pid for it in look.facts.process if it.pid not in pids]
     if set(pids) & set(look.facts.stale) or set(services_to_restart(look)) & set(look.facts.outdated):
         return "a server runs a program or library that has been replaced"
-    return "" if look.has_updates is False and set(pids) <= set(look.facts.current) else _NOT_KNOWN
+    if look.has_updates is None or not set(pids) <= set(look.facts.current):
+        return _NOT_KNOWN
+    return _STOPPED if len(pids) < len(look.servers) else ""
 
 
 def _with_changes(

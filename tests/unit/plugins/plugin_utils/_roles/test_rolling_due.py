@@ -39,7 +39,10 @@ def look(host=BOTH, facts=CURRENT, **own):
         ({}, look(facts=f"{CURRENT}stale 33\n"), "skipped", "is left alone"),
         ({}, look(facts="current 11\n"), "due", "is due, because the run cannot tell"),
         ({}, look(has_updates=None), "due", "is due, because the run cannot tell"),
-        ({}, look(server={"pid": 0}), "due", "is due, because the run cannot tell"),
+        ({}, look(server={"pid": 0}), "skipped", "is left alone, because it is up to date, but a server is stopped"),
+        ({}, look(server={"pid": 0}, facts="process 11 11\n"), "due", "is due, because the run cannot tell"),
+        ({}, look(server={"pid": 0}, facts="process 11 11\nstale 11\n"), "due", f"is due, because {REPLACED}"),
+        (FINISHED, look(server={"pid": 0}), "done", ""),
         ({}, look(has_asked_packages=False), "due", ""),
         ({"in_hand": (BOTH,)}, look(), "due", ""),
         ({"hosts": (), "skipped": (BOTH,)}, look(has_updates=True), "due", "is due"),
@@ -83,6 +86,12 @@ def test_master_stays_if_its_host_is_up_to_date_and_the_stopped_run_resumes_with
     resumed = plan(asked(SITE, state=found["state"], **given))
     assert (resumed["refusal"], set(resumed["wanted"])) == ("", {NODE, BOTH})
     assert resumed["lines"][0].startswith("resumes")
+
+
+def test_host_with_a_stopped_server_is_due_if_another_host_has_to_go_down():
+    looks = {BOTH: parse(Look, look(server={"pid": 0})), NODE: parse(Look, look(NODE, has_updates=True))}
+    record, lines = with_due_hosts(Record("upgrade", (BOTH, NODE)), looks, (), keeps_done=False)
+    assert (record.hosts, lines[0]) == ((BOTH, NODE), f"{BOTH}: is due, because a server is stopped")
 
 
 def test_run_with_nothing_to_install_is_unchanged():
