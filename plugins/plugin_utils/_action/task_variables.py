@@ -8,15 +8,18 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
 import json
 import os
 import re
 import secrets
 import zlib
-from collections.abc import Iterable, Mapping, Sequence, Set
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from pathlib import Path
 from typing import Any
+
+from ansible.errors import AnsibleError
 
 from .._guard.catalog import all_names
 from .._guard.inventory import Inventory
@@ -24,11 +27,16 @@ from .._guard.resolver import OptionError
 from .._guard.variables import Variables
 
 _OF_THE_RUN = re.compile(
-    r"(ansible|awx|tower|redis_ha|inventory|role)_.*|__.*|groups|hostvars|vars|omit|play_hosts|playbook_dir|environment"
+    r"(ansible|awx|tower|redis_ha|inventory|role)_.*|__.*|groups|group_names|hostvars|vars|omit|play_hosts|playbook_dir|environment"
 )
 """What says how the run logs in or was started. Mending that must not repeat a finished host."""
 _VARYING = re.compile(r"\bnow\(|\bpipe\W+date\b|\|\s*[\w.]*(strftime|random|shuffle|union|intersect|difference)\b")
 """What makes a template give another value in each run. The filters for sets return their items in any order."""
+_FURTHER_FILE = re.compile(
+    rb"""(?:\{%[-+]?\s*(?:include|import|from|extends)|\(\s*['"][\w.]*(?:file|template|unvault)['"]\s*,)\s*['"]([^'"\0]+)"""
+    rb"|(?<![\w./-])([\w./-]+\.j2)\b"
+)
+"""A file that a template includes or that a lookup reads, or a template whose folder is a variable."""
 _MOST_TEXT_BYTES = 2**20
 """A larger file is a package or an archive, and names no variable."""
 _ROUNDS = 600_000
@@ -39,21 +47,46 @@ def given_to_tasks(variables: Variables, sources: Sequence[str]) -> dict[str, An
     """Return the extra variables, those of the inventory or the play that the ``sources`` name, and their checksums.
 
     Facts and results are left out, because they change with the maintenance itself. So are the collection's options.
-    The first source is the task file, which has a checksum of its own in the state file.
+    If the sources use ``hostvars``, the named variables of every host count. The first source is the task file, which
+    has a checksum of its own in the state file.
     """
+    named: set[str] = set()
+    checksums = []
+    for content in contents(sources, variables.all["ansible_search_path"]):
+        checksums.append(zlib.crc32(content))
+        named.update(map(bytes.decode, re.findall(rb"\w+", content) if len(content) < _MOST_TEXT_BYTES else ()))
+    inventory = Inventory(variables.all)
+    counted = _counted(inventory, variables.all["inventory_hostname"], variables.all.keys())
+    values = steady_values(variables, counted & (variables.extra | named), counted)
+    for host in variables.all["groups"]["all"] if "hostvars" in named else ():
+        # Another environment may have a vault whose password this run lacks.
+        with contextlib.suppress(AnsibleError):
+            raw = inventory.variables(host)
+            names = sorted(_counted(inventory, host, raw.keys() & named))
+            values |= {f"{name} of {host}": json.dumps(raw[name], skipkeys=True, default=str) for name in names}
+    return values | {f"file {number}": it for number, it in enumerate(checksums[1:])}
+
+
+def contents(sources: Sequence[str], search_path: Sequence[str]) -> Iterator[bytes]:
+    """Yield the content of each file in the ``sources``, and of the files that these read on the controller."""
     files = [
         it for source in map(Path, sources) for it in [source, *sorted(source.rglob("*"))] if ".git" not in it.parts
     ]
-    named: set[str] = set()
-    checksums = []
-    for content in (it.read_bytes() for it in files if it.is_file() and os.access(it, os.R_OK)):
-        checksums.append(zlib.crc32(content))
-        named.update(map(bytes.decode, re.findall(rb"\w+", content) if len(content) < _MOST_TEXT_BYTES else ()))
-    results = Inventory(variables.all).set_by_tasks(variables.all["inventory_hostname"]).keys()
-    given = (variables.extra | (variables.all.keys() - results)) - (all_names() - {"rolling_packages"})
-    counted = {name for name in given if not _OF_THE_RUN.fullmatch(name)}
-    values = steady_values(variables, counted & (variables.extra | named), counted)
-    return values | {f"file {number}": it for number, it in enumerate(checksums[1:])}
+    for file in (it for it in files if os.path.isfile(it) and os.access(it, os.R_OK)):
+        yield (content := file.read_bytes())
+        for found in _FURTHER_FILE.findall(content) if len(content) < _MOST_TEXT_BYTES else ():
+            name = os.fsdecode(b"".join(found))
+            folders = [
+                Path(it, below) for it in (str(file.parent), *search_path) for below in ("", "files", "templates")
+            ]
+            places = (Path(os.path.abspath(folder / it)) for folder in folders for it in (name, name.lstrip("/")))
+            files += [it for it in dict.fromkeys(places) if it not in files]
+
+
+def _counted(inventory: Inventory, host: str, names: Set[str]) -> set[str]:
+    results = inventory.set_by_tasks(host).keys() - inventory.extra.keys()
+    given = names - results - (all_names() - {"rolling_packages"})
+    return {name for name in given if not _OF_THE_RUN.fullmatch(name)}
 
 
 def steady_values(variables: Variables, names: Iterable[str], counted: Set[str]) -> dict[str, Any]:

@@ -37,7 +37,8 @@ def test_finished_host_is_repeated_only_for_other_values_and_the_history_tells_e
     with Site(workspace) as site:
         (site.project / "tag.yml").write_text(TAG)
         (site.project / "broken.yml").write_text("hosts: all\n")
-        (site.project / "flavour.j2").write_text("{{ flavour }}")
+        (site.project / "flavour.j2").write_text("{% include 'part' %}")
+        (site.project / "part").write_text("{{ flavour }}{{ hostvars['redis-a'].suffix | default('') }}")
         inventory = site.inventory.read_text()
 
         def run(stop, more, flavour="slim", other=0):
@@ -63,6 +64,8 @@ def test_finished_host_is_repeated_only_for_other_values_and_the_history_tells_e
 
         site.inventory.write_text(f"{inventory}flavour=full\n")
         again = "redis-b: is maintained again, because the variables or files of its tasks have changed"
+        assert again in site.type(f"{COMMAND} -e redis_tag=tomorrow --check")[1]
+        site.inventory.write_text(f"{inventory.replace('redis-a ', 'redis-a suffix=x ')}flavour=slim\n")
         assert again in site.type(f"{COMMAND} -e redis_tag=tomorrow --check")[1]
 
         status, output, line = run("", "-e redis_tag=today")

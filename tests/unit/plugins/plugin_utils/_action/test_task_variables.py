@@ -8,7 +8,7 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.task_variables import steady_values
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.task_variables import contents, steady_values
 
 
 def given(run, **raw):
@@ -35,3 +35,23 @@ def test_variable_that_varies_by_itself_counts_by_its_inputs(template):
 @pytest.mark.parametrize("wanted", ["{{ lookup('env', 'IMAGE') }}", ["allkeys-random", "{{ wanted }}"]])
 def test_other_template_counts_by_its_value(wanted):
     assert given(1, wanted=wanted) != given(2, wanted=wanted)
+
+
+@pytest.mark.parametrize(
+    ("text", "place", "counts"),
+    [
+        ("{%- include 'part.conf' %}", "tasks/templates/part.conf", True),
+        ('{% from "lib/macros" import line %}', "templates/lib/macros", True),
+        ("{{ lookup('ansible.builtin.file', 'cert.pem') }}", "files/cert.pem", True),
+        ("{{ query('file', 'PROJECT/private/key') }}", "private/key", True),
+        ("src: '{{ playbook_dir }}/conf/redis.conf.j2'", "conf/redis.conf.j2", True),
+        ("dest: PROJECT/progress.log", "progress.log", False),
+    ],
+)
+def test_file_that_the_tasks_read_on_the_controller_counts_and_may_name_itself(tmp_path, text, place, counts):
+    text = text.replace("PROJECT", str(tmp_path))
+    for path, content in ((tmp_path / "tasks/main.yml", text), (tmp_path / place, f"read {text}")):
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(content)
+    found = contents([str(tmp_path / "tasks/main.yml")], [str(tmp_path)])
+    assert list(map(bytes.decode, found)) == [text, *[f"read {text}"] * counts]
