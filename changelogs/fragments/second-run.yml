@@ -18,6 +18,7 @@ minor_changes:
     maintenance that Ansible cuts short now gets such a line too.
   - examples - ``patch.yml`` uses the rolling ``upgrade``, and then reboots the hosts that need it.
 bugfixes:
+  - move_back - with nothing to move, it draws no deprecation warning from ansible-core 2.22.
   - rolling - from Redis 7.0 on, a changed setting draws no warning about ``CONFIG SET`` if no node has run that.
   - rolling - an ``upgrade`` that the package manager rejects is refused before any master moves.
   - rolling - ``upgrade`` notices a repository that dnf5 cannot read.

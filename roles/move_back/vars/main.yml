@@ -32,4 +32,4 @@ __move_back_window:
   has_shown_masters: "{{ __move_back_guard.check_mode and not __move_back_failure }}"
   # After the failback of a rolling maintenance, a command that undoes it would be taken for the failback.
   is_one_way: "{{ __move_back_is_failback is defined }}"
-  artifact: "{{ move_back_result }}"
+  artifact: "{{ __move_back_drained }}"
