@@ -3,6 +3,9 @@ security_fixes:
   - >-
     rolling - a failed start no longer shows a password that systemd repeats from a bad line of a unit, as it does for
     one with a ``%``. If a run has shown such a line, change that password, and delete the run's reports.
+  - >-
+    rolling - a failed start no longer shows a password that an engine has taken for the name of an image, or the part
+    after a ``$`` that Compose has taken for a variable.
 breaking_changes:
   - >-
     rolling, drill - the look at a host needs Python 3.6 or later there. With ansible-core 2.16, a host with only

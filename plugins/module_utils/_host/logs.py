@@ -21,12 +21,14 @@ _ROUTINE = re.compile(
     r"|[Ss]upervis(ed|ion) |requested shutdown|ready to exit|Sentinel ID is|Connection with .* lost|signal-handler"
     r"|WARNING.*(overcommit|Transparent|TCP backlog|authentication)|Warning: no config"
     r"|CONFIG REWRITE executed with success|modifier in the user description"
+    r"|^pam_\w+\(|^\S+ exited with code|Aborting on container exit|implies --abort|^Attaching to "
+    r"|^(Creating|Recreating|Removing) (network |\S+ +\.\.\.)"
 )
 """The lines of an ordinary start or stop, which explain nothing."""
 _TROUBLE = re.compile("[Ee]rror|[Uu]nable to|ERR|NOAUTH|WRONGPASS")
 _HEADLINE = re.compile("crashed by signal|Guru Meditation|==> .* is not true")
-_OF_COMPOSE = re.compile(r"^(\x1b\[\d+m)?[\w.-]+[_-]\d+ +\| ?(\x1b\[0m ?)?")
-"""In the foreground, Compose begins each line with its container's name, in colour."""
+_COLOUR, _OF_COMPOSE = re.compile(r"\x1b\[[\d;]*[A-Za-z]"), re.compile(r"^[\w.-]+[_-]\d+ +\| {0,2}")
+"""In the foreground, Compose begins each line with its container's name."""
 _LEGACY = re.compile(r"\d+:[MSCX] (\d+ \w+ \d+ \S+|\S+) (.) (.*)")
 # Valkey's json and logfmt. A long line has been cut, so no parser would take it.
 _STRUCTURED = re.compile(r"""\{?"?pid\W.*?timestamp\W+([^"]+)\W+level\W+(\w+)\W+message"?[:=]"(.*?)("\}?)?$""")
@@ -75,7 +77,7 @@ def _explains(entry: _Entry) -> bool:
 
 def of_output(lines: Sequence[str]) -> Iterator[str]:
     """Yield the server's warnings and errors in a journal or a container's output, and the unusual lines of others."""
-    for line in _without_crash_reports([_OF_COMPOSE.sub("", it) for it in lines]):
+    for line in _without_crash_reports([_OF_COMPOSE.sub("", _COLOUR.sub("", it)) for it in lines]):
         entry = _entry(line)
         if entry and _explains(entry):
             yield entry.text

@@ -31,8 +31,15 @@ _HIDDEN = (
         r"^(\S+: (?:line )?\d+: )(?!(?:exec: )?(?:/[a-z]+/|redis|valkey))(?:.*(: (?:command )?not found)$|.*)",
         r"\1(hidden)\2",
     ),
+    (r"The \S+ variable is not set", "The (hidden) variable is not set"),
     (r"(unknown (?:shorthand )?flag).*", r"\1 (hidden)"),
-    (r"(library/|access denied for |repository name )(?!redis|valkey|must ).*", r"\1(hidden)"),
+    # After forgotten quotes, an engine takes the password for the name of the image.
+    (
+        r"(library/|access denied for |repository name |No such image: |Trying to pull |docker://)"
+        r"(?!(?:[\w.:-]+/)*(?:redis|valkey)|must ).*",
+        r"\1(hidden)",
+    ),
+    (r"(Error: )(?!(?:[\w.:-]+/)*(?:redis|valkey)).*(: image not known)$", r"\1(hidden)\2"),
     (r"""(^|[^A-Za-z])['"`].*['"`]""", r"\1(hidden)"),
     (r"""(^|[^A-Za-z])['"`].*""", r"\1(hidden)"),
     # A wrapper may echo its command.

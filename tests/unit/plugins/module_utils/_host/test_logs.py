@@ -73,6 +73,8 @@ def test_crash_report_leaves_only_its_headline(form):
         "/start.sh: line 3: /usr/bin/wait-for: Permission denied",
         "Could not create server TCP listening socket *:6379: bind: Address already in use",
         "Can't open the log file: Permission denied",
+        "docker: Error response from daemon: No such image: registry.example:5000/team/redis:9.",
+        "Error: localhost/valkey:3: image not known",
     ],
 )
 def test_cause_without_a_secret_stays_whole(line):
@@ -116,6 +118,10 @@ OF_OTHERS = [
     "docker: Error response from daemon: pull access denied for {}, repository does not exist",
     "docker: invalid reference format: repository name (library/{}) must be lowercase.",
     'docker: Error response from daemon: exec: "redis-server --requirepass {}": executable file not found in $PATH',
+    "docker: Error response from daemon: No such image: {}:latest.",
+    "Error: {}: image not known",
+    "Trying to pull quay.io/{}:latest...",
+    "Error: initializing source docker://quay.io/{}:latest: reading manifest",
     'Error: parsing reference "{}": invalid reference format',
 ]
 PLACES = [*OF_OTHERS, *((form, text) for form in FORMATS for text in OF_A_SERVER)]
@@ -166,3 +172,21 @@ def test_where_the_host_has_a_file(mounts, source):
 def test_lines_of_compose_in_the_foreground_are_read_like_the_servers_own(name):
     lines = ["1:M 05 Jan 2027 21:00:00.000 * Ready", "1:M 05 Jan 2027 21:00:01.000 # Failed listening on port 6379"]
     assert list(logs.of_output([name + it for it in lines])) == ["Failed listening on port 6379"]
+
+
+def test_words_of_compose_and_sudo_displace_no_cause_and_show_no_end_of_a_password():
+    noise = [
+        "\x1b[36ms_sentinel_1 exited with code 1",
+        "\x1b[0m1",
+        "Aborting on container exit...",
+        "Removing s_sentinel_1 ... done",
+        "Removing network s_default",
+        "using --exit-code-from implies --abort-on-container-exit",
+        "Attaching to s_sentinel_1",
+        "pam_unix(sudo:session): session closed for user root",
+    ]
+    split = "The AfterTheDollar22 variable is not set. Defaulting to a blank string."
+    assert shown("\x1b[36msentinel_1 |\x1b[0m argument must be a memory value", *noise, split) == [
+        "argument must be a memory value",
+        "The (hidden) variable is not set. Defaulting to a blank string.",
+    ]
