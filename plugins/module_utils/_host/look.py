@@ -13,10 +13,10 @@ from typing import Any, Dict, List, Sequence
 
 from .containers import Inspected, describe, inspect, running_containers, unlisted_runners
 from .machine import Machine
-from .owners import Owners, is_engine, read_client
+from .owners import Owners, is_engine, is_shell, read_client
 from .packages import package_facts
 from .processes import Processes
-from .units import Units, is_changed, is_stopped, name_of
+from .units import Properties, Units, is_changed, is_stopped, name_of, runs_without_file
 
 _DELETED = " (deleted)"
 
@@ -91,7 +91,12 @@ class _Survey:
         state = self.units[name].get("LoadState")
         if state:
             self.facts["systemd"] = True
-            return self.machine.may(f"/etc/init.d/{name}", os.X_OK) if state == "not-found" else state != "masked"
+            # A reload may bring back the unit of a container.
+            may_return = (
+                runs_without_file(self.units[name]) and self.units[name]["MainPID"] not in self.processes.servers
+            )
+            is_missing = state == "not-found" and not may_return
+            return self.machine.may(f"/etc/init.d/{name}", os.X_OK) if is_missing else state != "masked"
         has_script = self.machine.may(f"/etc/init.d/{name_of({'Id': name})}", os.X_OK)
         return has_script or self.machine.may(f"/etc/init/{name}.conf") or self.machine.may(f"/etc/service/{name}")
 
@@ -132,8 +137,18 @@ class _Survey:
         if len(self.machine.unanswered) > failures:
             # Without the units, each container would seem to have no owner.
             return
-        owners = Owners(running, self.processes, [it for it in clients if it], services)
+        scripts = {name: self._script_of(unit) for name, unit in services.items()}
+        owners = Owners(running, self.processes, [it for it in clients if it], services, scripts)
         self.facts["container"] = [self._container(it, owners) for it in running]
+
+    def _script_of(self, unit: Properties) -> str:
+        """Return the commands of a unit whose main process is a shell, with the text of its script."""
+        main = self.processes.by_pid.get(unit.get("MainPID", ""))
+        if not (main and is_shell(main)):
+            return ""
+        file = next((it for it in main.words[1:] if not it.startswith("-")), "")
+        text = self.machine.read(file) if file.startswith("/") and self.machine.written_s(file) else ""
+        return "\n".join([" ".join(main.words), text, unit.get("ExecStop", ""), unit.get("ExecStopPost", "")])
 
     def _container(self, container: Inspected, owners: Owners) -> Dict[str, Any]:
         found = {**describe(self.machine, self.processes, container), **owners.of(container)}

@@ -10,6 +10,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 import os
 import re
+from datetime import datetime
 from typing import Any, Dict, List, Mapping, NamedTuple, Optional, Sequence, Set
 
 from .containers import Inspected
@@ -19,7 +20,11 @@ from .units import Properties
 _ENGINE = re.compile(r"(docker|podman)(-compose)?")
 _RUNS, _WATCHES = ("run", "start", "up"), ("attach", "wait", "logs")
 _OTHER_VERBS = ("exec", "events", "stats", "build", "pull", "cp", "stop", "restart", "inspect", "system")
-_SCRIPT_PARTS = ("sh", "bash", "dash", "ash", "ksh", "zsh", "sudo", "flock", "sleep", "tee", "cat", "logger")
+_SHELLS = ("sh", "bash", "dash", "ash", "ksh", "zsh")
+_SCRIPT_PARTS = (*_SHELLS, "sudo", "flock", "sleep", "tee", "cat", "logger")
+_REMOVAL = re.compile(r"\b(docker|podman)\b.* rm\b")
+_ONE_UP_S = 10
+"""Compose creates the containers of one ``up`` within this time."""
 _PROJECT, _FOLDER = "com.docker.compose.project", "com.docker.compose.project.working_dir"
 
 
@@ -44,6 +49,10 @@ def is_engine(process: Process) -> bool:
     return bool(_ENGINE.fullmatch(_program(process)))
 
 
+def is_shell(process: Process) -> bool:
+    return _program(process) in _SHELLS
+
+
 def read_client(process: Process, folder: str) -> Optional[Client]:
     """Read the command line of an engine. Return ``None`` unless it is attached to containers, and runs in a unit."""
     words = [part for word in process.words[1:] for part in (word.split("=", 1) if word[:2] == "--" else [word])]
@@ -63,6 +72,11 @@ def _values(words: Sequence[str], *options: str) -> List[str]:
 
 def _label(container: Inspected, name: str) -> str:
     return str((container["Config"].get("Labels") or {}).get(name, ""))
+
+
+def _are_of_one_up(*containers: Inspected) -> bool:
+    one, other = (datetime.strptime(it["Created"][:19], "%Y-%m-%dT%H:%M:%S") for it in containers)
+    return abs((one - other).total_seconds()) <= _ONE_UP_S
 
 
 def _names(client: Client, container: Inspected) -> bool:
@@ -92,6 +106,7 @@ class Owners:
         processes: The processes of the host.
         clients: Those of them that are attached to containers.
         units: All services of systemd, by name.
+        scripts: The commands of those whose main process is a shell.
     """
 
     def __init__(
@@ -100,8 +115,13 @@ class Owners:
         processes: Processes,
         clients: Sequence[Client],
         units: Mapping[str, Properties],
+        scripts: Mapping[str, str],
     ) -> None:
         self._processes, self._units = processes, units
+        # A script that is attached to a container of its own only mentions the others.
+        attached = {it.unit for it in clients if it.verb in _RUNS}
+        removing = (unit for unit, text in scripts.items() if unit not in attached and _REMOVAL.search(text))
+        self._removing = {unit: re.findall(r"[\w./:-]+", scripts[unit]) for unit in removing}
         self._clients = [it for it in clients if it.unit in units]
         self._strays = [it for it in self._clients if not any(_names(it, container) for container in containers)]
         self._containers = containers
@@ -137,12 +157,20 @@ class Owners:
         others = [it for it in self._containers if it is not container and it["State"]["Pid"] and _names(client, it)]
         services = {_label(it, "com.docker.compose.service") for it in (container, *others)}
         is_strict = any(it.startswith(("--abort-on", "--exit-code-from")) or it in services for it in client.arguments)
+        if self._acts_on_stop(client.unit):
+            # Compose does not wait for a container that another command has added to the project.
+            others = [it for it in others if _are_of_one_up(it, container)]
         return client.is_compose and bool(others) and not is_strict
+
+    def _acts_on_stop(self, unit: str) -> bool:
+        return any(map(self._units[unit].get, ("ExecStop", "ExecStopPost")))
 
     def _suspects(self, container: Inspected, clients: Sequence[Client]) -> Set[str]:
         """Return the units that may act when a container stops, although none is seen to run it."""
         # A unit that only passes on the log has no command for its stop.
-        found = {it.unit for it in clients if any(map(self._units[it.unit].get, ("ExecStop", "ExecStopPost")))}
+        found = {it.unit for it in clients if self._acts_on_stop(it.unit)}
+        # A script may start the container in the background, poll it, and delete it when it has stopped.
+        found |= {unit for unit, words in self._removing.items() if container["Name"].lstrip("/") in words}
         for it in self._strays:
             is_unnamed = it.verb == "run" and "--name" not in it.arguments
             if is_unnamed and container["Config"].get("AttachStdout") and container["Config"]["Image"] in it.arguments:

@@ -29,13 +29,19 @@ def is_stopped(unit: Properties) -> bool:
     return unit.get("ActiveState") in ("inactive", "failed") or unit.get("SubState", "").startswith("auto-restart")
 
 
+def runs_without_file(unit: Properties) -> bool:
+    """A generator makes no file for a Quadlet with a typo, but its unit goes on running."""
+    return unit.get("LoadState") == "not-found" and unit.get("ActiveState") == "active"
+
+
 def is_changed(unit: Properties) -> bool:
     """Return whether a unit's files may have changed since systemd read them, or have to.
 
     systemd does not watch all the files from which a generator makes a unit, such as the drop-ins of a Quadlet.
     """
     is_generated = unit.get("UnitFileState") == "generated" and "/init.d/" not in unit.get("SourcePath", "")
-    return is_generated or unit.get("NeedDaemonReload") == "yes" or unit.get("LoadState") == "bad-setting"
+    is_broken = unit.get("LoadState") == "bad-setting" or runs_without_file(unit)
+    return is_generated or is_broken or unit.get("NeedDaemonReload") == "yes"
 
 
 class Units:

@@ -59,6 +59,11 @@ def test_unit_whose_script_runs_docker_is_restarted_beside_a_container_in_a_rest
         assert restarted(site, before) == {("redis-b", "node"), ("redis-b", "sentinel")}
         assert site.b.run("systemctl is-active store") == "active"
 
+        polling = "trap 'docker rm -f $N' EXIT; N=sentinel\nwhile docker top $N >/dev/null; do sleep 1; done"
+        site.b.write("/usr/local/bin/poll", f"#!/bin/sh\n{polling}\n", mode=0o755)
+        site.b.run("systemd-run --unit poll /usr/local/bin/poll")
+        assert "the unit poll may delete or replace" in roll(site, "restart", check=True, **ONLY_B).message
+
 
 def test_unit_that_runs_compose_is_restarted_only_if_it_has_nothing_but_the_hosts_servers(workspace):
     with ContainerSite(workspace, DOCKER) as site:
@@ -94,7 +99,9 @@ def test_unit_that_has_adopted_a_container_is_restarted_and_a_quadlet_gets_the_i
             stopped.stdout
         )
 
-        site.b.run(f"sed -i /NoSuchKey/d {drop_in}; systemctl daemon-reload; podman tag {IMAGE} localhost/redis:3")
+        site.b.run(f"sed -i /NoSuchKey/d {drop_in}")
+        assert roll(site, "restart", check=True, **ONLY_B).succeeded, "the correction needs no reload by hand"
+        site.b.run(f"systemctl daemon-reload; podman tag {IMAGE} localhost/redis:3")
         site.b.run(f"sed -i s/redis:2/redis:3/ {drop_in}")
         run = roll(site, "restart", **ONLY_B)
         assert (run.succeeded, "restarts container-node, sentinel" in plan_of(run)) == (True, True), run.stdout

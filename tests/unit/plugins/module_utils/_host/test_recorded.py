@@ -6,10 +6,12 @@
 from __future__ import annotations
 
 import json
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.look import look
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.machine import Answer, Machine
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.owners import Client, Owners
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.why import why
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.look import Facts
@@ -19,9 +21,9 @@ from lab.hosts.recorder import METHODS, key_of
 from lab.hosts.recordings import FOLDER, SECRET
 
 
-def ask(kind, name, failing="-", answer=()):
+def ask(kind, name, failing="-", answer=(), edit=str):
     """Ask a recorded question again. The commands that begin with `failing` give `answer` instead."""
-    recording = json.loads((FOLDER / f"{kind}.json").read_text())
+    recording = json.loads(edit((FOLDER / f"{kind}.json").read_text()))
     machine, calls, question = Machine(None), recording["calls"], recording["questions"][name]
     calls |= {key: answer for key in calls if key.startswith(f"run {failing}")}
     # What was not recorded is not there.
@@ -58,6 +60,11 @@ def test_who_owns_a_container(kind, name, owner, outlives_it, suspect):
     found = containers(kind)[name]
     assert (found.owner, found.outlives_it, found.suspect) == (owner, outlives_it, suspect)
     assert ([it.own_pid for it in found.server], found.other) == (["1"], ())
+
+
+def test_compose_is_not_kept_running_by_a_container_that_was_added_later():
+    facts = ask("docker", "containers", edit=lambda text: text.replace("T20:57:48.444", "T21:30:00.444"))
+    assert [it.outlives_it for it in facts.container if it.container == "docker/mixed_redis_1"] == [False]
 
 
 def test_unit_that_runs_a_container_without_a_name_is_a_suspect_of_that_one_alone():
@@ -138,3 +145,19 @@ def test_why_a_server_is_down(kind, name, said, is_looping, has_given_up):
     assert (seen.is_down, seen.is_looping, seen.has_given_up) == (True, is_looping, has_given_up)
     assert [said in line for line in seen.said].count(True) == bool(said), seen.said
     assert len(seen.said) <= 2
+
+
+@pytest.mark.parametrize(
+    ("script", "is_attached", "suspects"),
+    [
+        ("N=redis; trap 'docker rm -f $N' EXIT", False, ["wrapper"]),
+        ("docker rm exporter; docker run --link redis --name exporter x", True, []),
+        ("while docker exec redis redis-cli ping; do sleep 1; done", False, []),
+        ("docker rm redis-exporter /etc/redis", False, []),
+    ],
+)
+def test_script_is_a_suspect_only_of_a_container_that_it_may_remove(script, is_attached, suspects):
+    container = {"Name": "/redis", "Id": "1", "State": {"Pid": 0}, "Config": {}}
+    clients = [Client("wrapper", "/", False, [], "run", ["--name", "exporter"])] * is_attached
+    owners = Owners([container], SimpleNamespace(by_pid={}), clients, {"wrapper": {}}, {"wrapper": script})
+    assert owners.of(container) == {"suspect": suspects}
