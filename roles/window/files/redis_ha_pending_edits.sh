@@ -13,6 +13,7 @@ umask 077
 export LC_ALL=C
 
 ROLE='replicaof|slaveof' PRIORITY='(replica|slave)-priority' FENCE='min-(replicas|slaves)-(to-write|max-lag)'
+UNSAVED=cluster-migration-barrier # Flags a cordon. See module_utils/_cordon/plan.py.
 CORDON=2000000000 MARKER=1000000000 # See module_utils/_state/markers.py.
 REPEATABLE='save|user|include|loadmodule|rename-command|client-output-buffer-limit'
 MOVE_S=30
@@ -179,6 +180,7 @@ restore() {
         set_lines "$PRIORITY" "replica-priority $((own % MARKER))"
     fi
     if { lines "$FENCE" "$new" && lines "$FENCE" "$file"; } | grep -qE '[0-9]{10}'; then set_lines "$FENCE" "$(lines "$FENCE" "$file")"; fi
+    if lines "$UNSAVED" "$new" | grep -qE '[0-9]{10}'; then set_lines "$UNSAVED" "$(lines "$UNSAVED" "$file")"; fi
 }
 
 # A node could never change a role in a read-only file again, and in the end no file would name a master. So such a file

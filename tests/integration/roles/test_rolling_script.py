@@ -137,10 +137,12 @@ def test_restored_config_keeps_both_cordon_and_edited_replica_priority(
 def test_restored_config_drops_temporary_settings_of_interrupted_switchover(pair: tuple[Process, Process]) -> None:
     master, _replica = pair
     edit(master, "replica-priority 1000000100\nmin-replicas-to-write 2000000000\nmaxmemory 200mb")
+    master.config_path.write_text(f"{master.config_path.read_text()}\ncluster-migration-barrier 2000000001\n")
     call("copy", master)
     master.command("CONFIG", "REWRITE")
     call("put_back", master)
     assert (restarted(master), priority(master), master.command("SET", "key", 1)) == ((200, None), 100, True)
+    assert "2000000001" not in master.config_path.read_text()
 
 
 def include(node: Process, path: Path | str) -> None:
