@@ -3,7 +3,7 @@ breaking_changes:
   - >-
     rolling - a run stops at the first host whose servers have lost a command that Sentinel or the clients use, a user
     that is logged in, a Unix socket in use, a writable ``redis.conf``, or their ``replica-priority``. So it does if a
-    Sentinel has lost a user or a user's password, a script, or a quorum and timeouts with which it can fail over. If you
+    node's new ``min-replicas-to-write`` could not be met after a failover, or if a Sentinel has lost a user or a user's password, a script, or a quorum and timeouts with which it can fail over. If you
     mean such a change, add the waiver that the message names. ``sentinel_acl`` is a new one.
   - >-
     rolling - a replica that can no longer take over also stops a run in which the master does not move, unless another
@@ -19,6 +19,7 @@ breaking_changes:
     Sentinel cannot promote it. With ``fail_on=warning``, enable that command first.
 bugfixes:
   - rolling - a unit that systemd has stopped together with a server is started again, also by a resumed run.
+  - rolling - lifting a cordon also removes its flag in ``cluster-migration-barrier`` from a rewritten ``redis.conf``.
   - rolling - the summary names every server that has restarted during the turn of another host.
   - rolling - a resumed run takes its two lines out of a read-only ``redis.conf`` also if the node was down at its start.
   - >-

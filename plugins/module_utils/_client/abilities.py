@@ -24,6 +24,7 @@ from .._model.identity import own_nodes
 from .._model.profile import User, count_calls, parse_commands, parse_users
 from .._model.replies import ClientRow, parse_client_list
 from .._model.snapshot import NodeView, SentinelView, Snapshot
+from .._state.markers import wanted_replicas
 from .known_commands import OF_THE_SERVERS
 from .pool import ConnectionPool
 
@@ -55,10 +56,9 @@ def read_abilities(pool: ConnectionPool, snapshots: Mapping[str, Snapshot], serv
 
     The calls are those on the master's other nodes, because a restart resets a node's statistics.
     """
-    nodes = {name: [it for it in own_nodes(snapshot) if it.reachable] for name, snapshot in snapshots.items()}
-    nodes = {name: them for name, them in nodes.items() if any(str(it.address) in servers for it in them)}
+    names = [name for name, it in snapshots.items() if any(str(node.address) in servers for node in own_nodes(it))]
     abilities, calls = _of_sentinels(pool, snapshots.values(), servers), {}
-    for name, answer in pool.gather(nodes, lambda name: _of_nodes(pool, nodes[name], servers)).items():
+    for name, answer in pool.gather(names, lambda name: _of_nodes(pool, snapshots[name], servers)).items():
         if not isinstance(answer, ServerError):
             abilities.update(answer[0])
             calls[name] = answer[1]
@@ -69,8 +69,9 @@ def read_abilities(pool: ConnectionPool, snapshots: Mapping[str, Snapshot], serv
 
 
 def _of_nodes(
-    pool: ConnectionPool, nodes: Sequence[NodeView], servers: Collection[str]
+    pool: ConnectionPool, snapshot: Snapshot, servers: Collection[str]
 ) -> tuple[dict[str, Abilities], dict[str, int]]:
+    nodes = [it for it in own_nodes(snapshot) if it.reachable]
     own = [it for it in nodes if str(it.address) in servers]
     uses = {it.address: _use(pool, it.address, it in own or it.is_master) for it in nodes}
     calls = sum((uses[it.address].calls for it in nodes if it not in own), Counter[str]())
@@ -78,7 +79,12 @@ def _of_nodes(
     # The master's clients come to a replica when it takes over.
     clients = [row for use in uses.values() for row in use.clients]
     of_fellows = {"settings_at_run_time": [str(it) for it, use in uses.items() if use.may_have_set]}
-    return {str(it.address): {**_of_node(pool, it, called, clients), **of_fellows} for it in own}, called
+    found = {str(it.address): {**_of_node(pool, it, called, clients), **of_fellows} for it in own}
+    # A node that replaces a dead master has neither that one nor itself as a replica.
+    left = max(0, len(own_nodes(snapshot)) - 2)
+    for it in own:
+        found[str(it.address)]["writes_after_failover"] = ["writes_after_failover"] * (wanted_replicas(it) <= left)
+    return found, called
 
 
 def _use(pool: ConnectionPool, address: Address, with_clients: bool) -> _Use:

@@ -83,5 +83,5 @@ def test_min_replicas_that_no_master_could_meet_stops_at_the_first_host(workspac
             host.run("echo 'min-replicas-to-write 3' >>/etc/redis/redis.conf")
         before = site.processes()
         stopped = roll(site, "restart")
-        assert "demands 3 replicas and would have 2" in stopped.stdout
+        assert "its min-replicas-to-write now asks for more replicas than would be left" in stopped.message
         assert (stopped.succeeded, {host for host, _port in starts_since(site, before)}) == (False, {"redis-b"})

@@ -80,6 +80,15 @@ def test_node_may_lose_only_the_commands_and_users_that_are_not_in_use(server):
         assert f"{node.address}: it has disabled SLAVEOF" in found["detail"]
 
 
+def test_node_may_ask_only_for_the_replicas_that_a_failover_leaves():
+    with Deployment(down_after_ms=30_000) as deployment:
+        node = deployment.replicas()[0]
+        before = stock(deployment, node)
+        for wanted, lag_s, is_lost in ((1, 10, False), (2, 0, False), (2, 10, True)):
+            node.command("CONFIG", "SET", "min-replicas-to-write", wanted, "min-replicas-max-lag", lag_s)
+            assert ("min-replicas-to-write" in lost_since(before, deployment, node)) == is_lost
+
+
 def test_slaveof_that_sentinel_knows_by_another_name_draws_no_warning():
     renamed = {"node_config": ["rename-command SLAVEOF FOLLOW"], "replicas": 1}
     with Deployment(sentinel_master_config=["sentinel rename-command {name} SLAVEOF FOLLOW"], **renamed) as deployment:

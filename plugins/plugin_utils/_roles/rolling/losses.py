@@ -95,6 +95,12 @@ TABLE = (
         "Start it with its redis.conf again.",
     ),
     Row(
+        "writes_after_failover",
+        ("min_replicas",),
+        "{servers} would refuse writes if it replaced a dead master, because its min-replicas-to-write now asks for more "
+        "replicas than would be left. Lower that setting.",
+    ),
+    Row(
         "commands",
         ("sentinel_commands",),
         "{servers} no longer knows {names}, which replication or a failover needs. Remove that rename-command from the "

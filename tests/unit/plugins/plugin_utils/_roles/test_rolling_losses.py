@@ -20,7 +20,7 @@ SENTINEL, FILE = "192.0.2.2:26379", "/etc/my redis.conf"
 OF_SHOP = ("client-reconfig-script", "notification-script", "quorum", "timeouts")
 HAS = {
     NODE: {
-        **{kind: [kind] for kind in ("appendonly", "save", "config_file", "priority")},
+        **{kind: [kind] for kind in ("appendonly", "save", "config_file", "priority", "writes_after_failover")},
         "commands": ["get", "keys", "slaveof"],
         "users": ["app", "old"],
         "connected_users": ["app"],
@@ -60,6 +60,7 @@ HARMFUL = {
     "appendonly was on before, and is now off": ({"appendonly": []}, {}, "takeover_settings"),
     "save was on before, and is now off": ({"appendonly": [], "save": []}, {}, "takeover_settings"),
     "now runs without a configuration file": ({"config_file": []}, {}, "config_file"),
+    "would refuse writes if it replaced a dead master": ({"writes_after_failover": []}, {}, "min_replicas"),
     "no longer knows SLAVEOF, which replication": ({"commands": ["get", "keys"]}, {}, "sentinel_commands"),
     "no longer knows GET, which clients have called": ({"commands": ["slaveof"]}, {}, "takeover_settings"),
     "has lost the user app, with which": ({"users": [], "connected_users": []}, {}, "takeover_users"),
