@@ -40,7 +40,7 @@ def note_restarts(turn: Turn, topology: Topology) -> None:
     masters = servers.restarted(progress.masters, now, own)
     found = {"restarted_masters": masters, "restarted_elsewhere": servers.restarted(progress.run_ids, now, own)}
     progress.doubts = {**progress.doubts, **{key: them for key, them in found.items() if them}}
-    advice = "Make sure that the maintenance of a host restarts only the servers of that host."
+    advice = "If the maintenance has done that, let it restart only the servers of its own host."
     turn.note_failure("maintenance", f"{servers.restarted_masters(masters)} {advice}" if masters else "")
 
 

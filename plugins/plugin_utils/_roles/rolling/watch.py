@@ -74,7 +74,7 @@ def doubts(wait: Result) -> dict[str, list[str]]:
 def lost_masters(nodes: Iterable[str]) -> str:
     """Say that these nodes lost the role of a master; nothing if there are none."""
     return " ".join(
-        f"{node} became a master during its maintenance, and lost that role without a switchover, so acknowledged "
+        f"{node} became a master during its maintenance, and restarted or lost that role without a switchover, so acknowledged "
         "writes may be lost."
         for node in nodes
     )

@@ -132,7 +132,7 @@ def test_stop_at_the_gate_names_the_clients_and_the_waiver():
 def test_run_is_not_green_if_a_node_went_down_as_the_master_and_later_summaries_still_say_so():
     wait = {"settled": True, "returns": {NODE: "was_master"}}
     visit = Visit(at(["redis-2"], wait_for_servers=wait), ("check", "verify", "release"))
-    said = f"{NODE} became a master during its maintenance, and lost that role without a switchover"
+    said = f"{NODE} became a master during its maintenance, and restarted or lost that role without a switchover"
     assert (visit.stopped["stage"], said in visit.stopped["msg"]) == ("maintenance", True)
     assert headline(visit.state).startswith(said)
 
