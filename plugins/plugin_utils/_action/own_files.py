@@ -27,7 +27,7 @@ from ansible import constants
 from ...module_utils._input.secrets import printable
 from .._common.dns import look_up
 from .._common.host_match import host_of
-from .._common.play import play_of
+from .._common.play import play_of, run_age_s
 from .._guard.catalog import COLLECTION
 from .._guard.inventory import CONTROLLER, Inventory
 from .._records.health import MasterView
@@ -207,7 +207,8 @@ def _run_calls(
     with _noting_failure(results, host):
         script = _SCRIPT.read_bytes()
         # With ssh -tt, the input is a terminal. It has no end, and the shell would mix its prompts into the answer.
-        done = [execute(f"head -c {len(script)} | /bin/sh -s -- {it}", in_data=script) for it in calls]
+        shell = f"head -c {len(script)} | RUN_AGE_S={run_age_s()} /bin/sh -s --"
+        done = [execute(f"{shell} {it}", in_data=script) for it in calls]
         said = {stream: "".join(it[stream] for it in done) for stream in ("stdout", "stderr")}
         results[host] = {"rc": max(abs(it["rc"]) for it in done), **said}
 

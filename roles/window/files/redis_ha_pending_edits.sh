@@ -24,8 +24,10 @@ value() { lines "$1" "$2" | tr -d "\r\"'" | awk '{ last = $2 } END { print last 
 # Every rewrite writes this line, with its quotes.
 is_rewritten() { [ -e "$copy" ] && ! cmp -s "$file" "$copy" && grep -aq '^dir "' "$file"; }
 # An edit and a rewrite look the same in a file. So after a killed run, a change counts as the switchover's rewrite
-# only if it was made within MOVE_S of the copy.
-is_copy_current() { is_rewritten && [ $(($(date -r "$file" +%s) - $(stat -c %Z "$copy"))) -le "$MOVE_S" ]; }
+# only if it was made within MOVE_S of the copy, and not by an earlier task of this run, which began RUN_AGE_S ago.
+is_changed_soon() { is_rewritten && [ $(($(date -r "$file" +%s) - $(stat -c %Z "$copy"))) -le "$MOVE_S" ]; }
+is_of_this_run() { [ -n "$(find -H "$2" "-newer$1t" "${RUN_AGE_S:-0} seconds ago")" ]; }
+is_copy_current() { is_changed_soon && { is_of_this_run c "$copy" || ! is_of_this_run m "$file"; }; }
 
 # Sets pid to that of the node in a container, or to 0 if it does not run.
 find_node() {
@@ -129,6 +131,8 @@ lacks_a_setting() {
 # The copy of a killed run is set aside if the file was changed later, and lacks one of its settings.
 copy() {
     if ! is_reachable || is_copy_current; then return; fi
+    # The killed run's rewrite has reset these.
+    if is_changed_soon; then chown --reference="$copy" "$file" && chmod --reference="$copy" "$file"; fi
     if is_rewritten && lacks_a_setting; then mv -f "$copy" "$earlier"; fi
     rm -f "$new" && cp -aL "$file" "$new"
     mv -f "$new" "$copy"

@@ -11,6 +11,8 @@
   ansible.builtin.script:
     cmd: ../../window/files/redis_ha_pending_edits.sh {{ item.arguments }}
     executable: /bin/sh # Ansible's temporary folder may be mounted noexec.
+  environment:
+    RUN_AGE_S: "{{ ({} | redis_ha.sentinel.decide('run_age')).seconds }}"
   loop: "{{ __window_calls }}"
   loop_control:
     label: "{{ item.files }}"

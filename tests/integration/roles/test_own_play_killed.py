@@ -44,6 +44,10 @@ def saved_master(node):
     return ":".join(found[-1]) if found else node.address
 
 
+def is_unmoved(old):
+    return old.command("ROLE")[0] == "master"
+
+
 def wait_while(condition, process):
     while condition() and process.poll() is None:
         time.sleep(0.002)
@@ -78,9 +82,6 @@ def test_rerun_after_a_kill_at_any_moment_leaves_the_edits_and_the_true_roles(wo
             for node in nodes:
                 node.config_path.write_text(f"{node.config_path.read_text()}\ntimeout {value}\n")
 
-        def is_unmoved(old):
-            return old.command("ROLE")[0] == "master"
-
         # Each kill waits for the copies or for the demotion, and then for a time that grows from round to round.
         moments = [
             (False, 0),
@@ -106,6 +107,23 @@ def test_rerun_after_a_kill_at_any_moment_leaves_the_edits_and_the_true_roles(wo
             assert [saved_master(it) for it in nodes] == [deployment.master().address] * 3, number
             assert [f"\ntimeout {1000 + number}\n" in it.config_path.read_text() for it in nodes] == [True] * 3, number
             assert not list(nodes[0].config_path.parent.glob("*.redis_ha_*")), number
+
+        # This rerun corrects the value itself, before it comes to the role.
+        old = deployment.master()
+        edit(1)
+        with start(old) as process:
+            wait_while(lambda: not copies() or is_unmoved(old), process)
+            kill(process)
+        for node in nodes:
+            node.command("CONFIG", "REWRITE")
+        correct = {"lineinfile": {"path": "{{ item }}", "regexp": "^timeout ", "line": "timeout 2"}, "run_once": True}
+        correct["loop"] = [str(it.config_path) for it in nodes]
+        first = {"hosts": "all", "gather_facts": False, "tasks": [correct]}
+        (workspace.folder / "site.yml").write_text(json.dumps([first, play]))
+        with start(old) as rerun:
+            assert rerun.wait() == 0
+        deployment.wait_ready()
+        assert [re.findall(r"(?m)^timeout (\d+)", it.config_path.read_text())[-1] for it in nodes] == ["2"] * 3
 
         master = deployment.master()
         for replica in deployment.replicas():

@@ -294,3 +294,21 @@ def test_switchover_in_own_play_saves_run_time_values_only_if_that_erases_no_edi
 
     assert ("timeout 555" in path.read_text(), path.stat().st_mode) == (is_saved, mode)
     assert restarted(master) == (100 if is_saved else 200, replica.port)
+
+
+@pytest.mark.parametrize("action", ["keep", "copy"])
+def test_edit_by_a_quick_rerun_is_not_taken_for_the_rewrite_of_the_killed_run(pair, monkeypatch, action):
+    node, _replica = pair
+    edit(node)
+    node.config_path.chmod(0o600)
+    call(action, node)
+    node.command("CONFIG", "REWRITE")
+    node.config_path.chmod(0o644)
+    # The rerun begins after the rewrite. Its edit is dated ahead, so that a slow start of the script does not matter.
+    monkeypatch.setenv("RUN_AGE_S", "0.001")
+    edit(node, "\nmaxmemory 300mb")
+    os.utime(node.config_path, (time.time() + 15,) * 2)
+    call(action, node)
+    assert "Copy any missing edits" in call("put_back", node, status=1)
+    assert (restarted(node)[0], node.config_path.stat().st_mode & 0o777) == (300, 0o600)
+    node.config_path.with_name(f"{node.config_path.name}.redis_ha_earlier").unlink()
