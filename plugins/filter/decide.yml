@@ -51,6 +51,7 @@ DOCUMENTATION:
         - rolling_give_back
         - rolling_hook
         - rolling_plan
+        - run_age
         - status
 
 EXAMPLES: |
