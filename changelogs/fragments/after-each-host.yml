@@ -3,7 +3,8 @@ breaking_changes:
   - >-
     rolling - a run stops at the first host whose servers have lost a command that Sentinel or the clients use, a user
     that is logged in, a Unix socket in use, a writable ``redis.conf``, or their ``replica-priority``. So it does if a
-    node's new ``min-replicas-to-write`` could not be met after a failover, or if a Sentinel has lost a user or a user's password, a script, or a quorum and timeouts with which it can fail over. If you
+    node's new ``min-replicas-to-write`` could not be met after a failover, or if a
+    Sentinel has lost a user or a user's password, a script, or a quorum and timeouts with which it can fail over. If you
     mean such a change, add the waiver that the message names. ``sentinel_acl`` is a new one.
   - >-
     rolling - a replica that can no longer take over also stops a run in which the master does not move, unless another
