@@ -22,6 +22,12 @@
   environment:
     SYSTEMD_OFFLINE: "1" # Keeps the package from restarting its services.
 
+# After several failed starts, systemd refuses further ones for a while.
+- name: Let systemd forget the failed starts
+  ansible.builtin.command: systemctl reset-failed {{ service_names.node }}
+  changed_when: false
+  failed_when: false # The host may have no systemd.
+
 - name: Start the node
   ansible.builtin.import_tasks: restart_node.yml
 
