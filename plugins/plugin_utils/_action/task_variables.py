@@ -27,7 +27,7 @@ from .._guard.resolver import OptionError
 from .._guard.variables import Variables
 
 _OF_THE_RUN = re.compile(
-    r"(ansible|awx|tower|redis_ha|inventory|role)_.*|__.*|groups|group_names|hostvars|vars|omit|play_hosts|playbook_dir|environment"
+    r"(ansible|awx|tower|redis_ha|inventory|role)_.*|__.*|groups|hostvars|vars|omit|play_hosts|playbook_dir|environment"
 )
 """What says how the run logs in or was started. Mending that must not repeat a finished host."""
 _VARYING = re.compile(r"\bnow\(|\bpipe\W+date\b|\|\s*[\w.]*(strftime|random|shuffle|union|intersect|difference)\b")
