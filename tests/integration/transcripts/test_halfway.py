@@ -14,6 +14,7 @@ import pytest
 import redis
 
 from lab.background import BackgroundThread
+from lab.runners import ctrl_c
 from lab.runners.playbooks import Workspace
 from lab.transcripts import sites
 from lab.transcripts.screen import TextFile, transcript
@@ -24,6 +25,7 @@ pytestmark = pytest.mark.timeout(1200)
 LINES_OF_1_7_0 = 190
 """What that release prints for the green run below, without the lines that only a slow task prints."""
 CUT_SHORT = "Ansible has ended the run before its last task."
+CTRL_C = shlex.join(["python", "-I", ctrl_c.__file__])
 MOVED = "192.0.2.21:6379 (redis-1) -> 192.0.2.22:6379 (redis-2)"
 
 
@@ -74,7 +76,7 @@ def test_rolling_maintenance_that_is_cut_short_shows_commands_that_work(site):
     status, rejected = site.type(f"{LOGIN} {printed('resume', lost)}")
     assert (status, "conflicting action statements" in rejected) == (4, True), rejected
 
-    write_tasks(site, "play.yml", {"raw": "kill -INT $LAB_PID"}, {"raw": "sleep 20"})
+    write_tasks(site, "play.yml", {"raw": f"{CTRL_C} $LAB_PID; sleep 600"})
     status, interrupted = site.type(f"{LOGIN} LAB_PID=$$ exec {printed('resume', rejected)}")
     assert status != 0, interrupted
 
@@ -109,11 +111,11 @@ class PinnedWriter(BackgroundThread):
 def test_ctrl_c_just_after_a_switchover_was_shown_keeps_its_result(site):
     """A client that stays on the old master keeps the drain watching for some seconds after its result."""
     command = f"{ROLLING} -e rolling_hosts=redis-1"
-    started = shlex.quote(f"echo $$ >group; exec {command}")
-    ctrl_c = 'case $line in *"nothing lost") kill -INT -- -"$(cat group)"; cat ;; esac'
+    started = shlex.quote(f"echo $$ >pid; exec {command}")
+    on_line = f'case $line in *"nothing lost") {CTRL_C} "$(cat pid)"; cat ;; esac'
     with PinnedWriter(site.deployment.master()):
         _status, interrupted = site.type(
-            f"{LOGIN} PYTHONUNBUFFERED=1 setsid -w bash -c {started} 2>&1 | while read -r line; do {ctrl_c}; done"
+            f"{LOGIN} PYTHONUNBUFFERED=1 bash -c {started} 2>&1 | while read -r line; do {on_line}; done"
         )
     assert "changed: [redis-1 -> localhost]" not in interrupted, "the drain had not ended"
     assert "1 move.\nNo acknowledged write was lost" in interrupted.partition(CUT_SHORT)[2], interrupted

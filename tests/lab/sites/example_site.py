@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import contextlib
 import json
-import os
 import re
 import shutil
 import signal
@@ -23,6 +22,7 @@ from lab.clients.recorder import Access, Recorder
 from lab.errors import LabError
 from lab.hosts.image import USER
 from lab.hosts.network import Network
+from lab.runners import ctrl_c
 from lab.runners.playbooks import Workspace
 from lab.servers.certificates import Certificates, make_certificates
 from lab.sites.ssh_site import SECRET, wait_until
@@ -195,7 +195,7 @@ class ExampleSite:
             while not condition():
                 with contextlib.suppress(subprocess.TimeoutExpired):
                     raise LabError(f"{words} ended with {run.wait(0.05)} before it could be interrupted")
-            os.killpg(run.pid, signal.SIGINT)
+            ctrl_c.press(run.pid)
 
     def client(self, host: str, port: int = 6379, password: str = "") -> redis.Redis:
         """A client of the node or the Sentinel of a host."""
