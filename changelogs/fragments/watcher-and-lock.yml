@@ -6,6 +6,9 @@ breaking_changes:
   - >-
     rolling - a run whose lock no node accepts is refused with ``lock_failed``. Allow ``CLIENT SETNAME`` on the nodes.
 bugfixes:
+  - >-
+    rolling - a second master that took a write no longer stays held, which kept Sentinel's next failover from finishing.
+    The run copies its data to a file on its host, and lets it resync. With an ACL, this needs ``+save`` on the nodes.
   - rolling - the watcher no longer crashes a Redis 6.2 that loads a stream from its append-only file.
   - >-
     rolling - on a delegate, the lock holds without pipelining, over a slow SSH, and with relative paths for TLS. A run

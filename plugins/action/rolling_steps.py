@@ -61,8 +61,10 @@ class ActionModule(UpgradeAction):
         if self.variables["inventory_hostname"] not in progress.batch.hosts:
             batch = parse(Batch, require_keys(self.value_of("__rolling_batch"), Batch.__annotations__))
             progress, kept = Progress(batch, self.value_of("__rolling_state")), {}
-        if ask_why := {"await_start": self.await_start, "explain": self.explain}.get(wanted[0]):
-            return ask_why(progress.down_since_s)
+        if wanted == ["await_start"]:
+            return self.await_start(progress.down_since_s)
+        if wanted == ["explain"]:
+            return self.explain(progress.down_since_s, progress.held)
         # The output is about the whole batch, so it needs no host's name above it.
         self._task = self._task.copy()
         self._task.run_once = True

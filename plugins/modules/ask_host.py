@@ -15,8 +15,8 @@ extends_documentation_fragment:
   - redis_ha.sentinel.internal
   - redis_ha.sentinel.attributes
 description:
-  - Serves the roles P(redis_ha.sentinel.rolling#role) and P(redis_ha.sentinel.drill#role). It changes nothing, and
-    needs only Python 3.6.
+  - Serves the roles P(redis_ha.sentinel.rolling#role) and P(redis_ha.sentinel.drill#role). It changes nothing without
+    O(keep), and needs only Python 3.6.
 options:
   look:
     description:
@@ -27,6 +27,10 @@ options:
   why:
     description:
       - Asks how the C(servers) stand, and what they have logged in the last C(age_s) seconds.
+    type: dict
+  keep:
+    description:
+      - Copies the dump C(file) of the node with this C(pid), or in this C(container), into the home folder, as C(name).
     type: dict
 """
 
@@ -39,13 +43,17 @@ EXAMPLES = r"""
 RETURN = r"""
 facts:
   description: What the host has.
-  returned: without O(why)
+  returned: without O(why) and O(keep)
   type: dict
 seen:
   description: What the host shows about each server, without secrets.
   returned: with O(why)
   type: list
   elements: dict
+kept:
+  description: The path of the C(copy), or the C(fault).
+  returned: with O(keep)
+  type: dict
 """
 
 from ansible.module_utils.basic import AnsibleModule
@@ -55,13 +63,18 @@ from ..module_utils._host.machine import Machine
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule({"look": {"type": "dict"}, "why": {"type": "dict"}}, supports_check_mode=True)
+    module = AnsibleModule({name: {"type": "dict"} for name in ("look", "why", "keep")}, supports_check_mode=True)
     machine = Machine(module.run_command)
     # Python compiles these files at each start, so it loads only those of the question.
     if module.params["why"]:
         from ..module_utils._host.why import why
 
         module.exit_json(changed=False, seen=why(machine, **module.params["why"]))
+    elif module.params["keep"]:
+        from ..module_utils._host.dumps import keep_dump
+
+        kept = {} if module.check_mode else keep_dump(machine, **module.params["keep"])
+        module.exit_json(changed="copy" in kept, kept=kept)
     else:
         from ..module_utils._host.look import look
 

@@ -59,6 +59,11 @@ options:
       - Internal to the role rolling, and may change in any release. The C(nodes) to watch while they restart. With
         C(file), report what their watcher has seen. Without it, start the watcher instead of waiting.
     type: dict
+  _release:
+    description:
+      - Internal to the role rolling, and may change in any release. The run id of each node whose hold is to end,
+        instead of waiting.
+    type: dict
 seealso:
   - module: redis_ha.sentinel.drain
   - module: redis_ha.sentinel.wait_for_replicas
@@ -162,6 +167,7 @@ from ..module_utils._client.second_master import demote
 from ..module_utils._client.snapshots import take_snapshots, watched_masters
 from ..module_utils._model.errors import LinkError, RefusedError
 from ..module_utils._model.snapshot import Snapshot
+from ..module_utils._restart.holds import end_holds
 from ..module_utils._restart.main import begin_watch, end_watch
 from ..module_utils._wait.deadline import ATTEMPTS
 from ..module_utils._wait.replicas import attempts
@@ -214,8 +220,11 @@ def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     With ``demote``, a node that has come back as a second master is made a replica.
     """
     expected, watch = expected_servers(module.params["expected"]), module.params["_watch"]
+    rewrite, timeout_s = module.params["rewrite_config"], module.params["timeout"]
     if watch and "file" not in watch:
-        return {**NOTHING, **begin_watch(pool, module.params["rewrite_config"], module.params["timeout"], **watch)}
+        return {**NOTHING, **begin_watch(pool, rewrite, timeout_s, **watch)}
+    if module.params["_release"]:
+        return {**NOTHING, "settled": True, **end_holds(pool, rewrite, module.params["_release"])}
     try:
         names = list(expected) or watched_masters(pool)
     except RefusedError as error:
@@ -229,7 +238,7 @@ def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
         awaited = expected.get(name) or everything(snapshot)
         rows += missing(snapshot, awaited, module.params["max_lag_bytes"])
         samples.update(with_login_errors(pool, snapshot.master_address, attempts(snapshot, awaited.nodes)))
-    watched = end_watch(pool, snapshots, module.params["rewrite_config"], not rows, **watch) if watch else {}
+    watched = end_watch(pool, snapshots, rewrite, timeout_s, not rows, **watch) if watch else {}
     for snapshot in snapshots.values() if watch else ():
         watched = {**lasting_disagreement(snapshot), **watched}
     strays = [
@@ -241,7 +250,7 @@ def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     demoted = [
         Missing(name, str(node), f"came back as a master, and was made a replica of {master}", WAIT_REMEDY)
         for name, node, master in (strays if module.params["demote"] and not module.check_mode else ())
-        if demote(pool.node(node), master, CHANGES_OF_ROLE, module.params["rewrite_config"])
+        if demote(pool.node(node), master, CHANGES_OF_ROLE, rewrite)
     ]
     is_changed = watched.pop("changed", False) or bool(demoted)
     found = {"changed": is_changed, "second_masters": [str(node) for _name, node, _master in strays]}

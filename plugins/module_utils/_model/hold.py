@@ -27,6 +27,7 @@ PLACEHOLDER_AUTH = "redis_ha.sentinel:hold"
 
 Without one a replica does not log in, and ignores its ``masteruser``.
 """
+PRICE_OF_A_HOLD = "A hold that stays keeps a failover from finishing, which can lose further writes"
 
 _HELD_MASTERUSER_REGEX = re.compile(rf"{re.escape(HOLD_PREFIX)}{HOLD_FORMAT}:(?:([0-9]+)(u?))?:(.*)", re.DOTALL)
 

@@ -29,6 +29,7 @@ from .._client.second_master import possible_writes
 from .._client.snapshots import take_snapshots
 from .._model.address import Address, parse_address
 from .._model.errors import ServerError
+from .._model.hold import PRICE_OF_A_HOLD, is_held
 from .._model.identity import own_nodes
 from .._model.rolling_lock import FREE_AFTER_S
 from .._model.snapshot import NodeView, Snapshot
@@ -36,6 +37,7 @@ from .._state.node_remedies import hold_before_demotion, hold_remedy
 from .._state.node_state import is_loading
 from .._wait.second_masters import Return, second_masters
 from .gate import endangered
+from .holds import save
 from .watcher import DECISION_S, Watcher
 
 CONNECT_TIMEOUT_S = 1.0
@@ -43,6 +45,7 @@ CONNECT_TIMEOUT_S = 1.0
 LOOK_FOR_RUN_S = 3.0
 DESERTED_S = 5
 """After so long without any Sentinel, nothing could be decided, and the addresses may soon be somebody else's."""
+_HAS_WRITES = (Return.HELD, Return.WRITTEN)
 
 
 class Run(NamedTuple):
@@ -88,6 +91,7 @@ def end_watch(
     pool: ConnectionPool,
     snapshots: Mapping[str, Snapshot],
     rewrite: bool,
+    timeout_s: float,
     is_settled: bool,
     nodes: Mapping[str, Sequence[str]],
     file: str,
@@ -107,25 +111,38 @@ def end_watch(
                 found, is_changed = max(Return.UNSEEN, watcher.end_second_master(), key=list(Return).index), True
                 returns[str(watcher.node.address)] = found
     result = {"returns": {node: str(it) for node, it in returns.items()}, "changed": is_changed}
-    for name, them in nodes.items():
-        if written := [it for it in them if returns.get(it) in (Return.HELD, Return.WRITTEN)]:
-            return {**result, **_failure(pool, take_snapshots(pool, [name])[name], written[0], returns[written[0]])}
+    written = {it: name for name, them in nodes.items() for it in them if returns.get(it) in _HAS_WRITES}
+    if written:
+        return {**result, **_failure(pool, written, returns, timeout_s)}
     if is_settled and file:
         Path(file).unlink(missing_ok=True)
     return result
 
 
-def _failure(pool: ConnectionPool, snapshot: Snapshot, node: str, found: Return) -> dict[str, Any]:
+def _failure(
+    pool: ConnectionPool, written: Mapping[str, str], returns: Mapping[str, Return], timeout_s: float
+) -> dict[str, Any]:
+    """Fail for the nodes in ``written``, which has their masters' names. Those that are ``held`` save their data."""
+    snapshots = take_snapshots(pool, set(written.values()))
+    held = [it for it, name in written.items() if is_held(snapshots[name].node(parse_address(it)))]
+    # Writes that nothing protects are the most urgent.
+    node = min(written, key=lambda it: returns[it] == Return.HELD)
+    if returns[node] == Return.HELD:
+        text = f"It is held, so that no resync erases them. {PRICE_OF_A_HOLD}"
+        remedy = hold_remedy(snapshots[written[node]])
+    else:
+        text, remedy = "It could not be held", hold_before_demotion(snapshots[written[node]], [parse_address(node)])
+    rows = [{"node": it, "cause": _cause(pool, it), **save(pool.node(parse_address(it)), timeout_s)} for it in held]
+    failure = {"failed": True, "settled": False, "error": "node_held", "msg": f"{_cause(pool, node)}. {text}."}
+    return {**failure, "remedy": remedy, "held": rows}
+
+
+def _cause(pool: ConnectionPool, node: str) -> str:
     text = f"{node} came back as a second master, and took writes that the master lacks"
     with suppress(ServerError):
         if possible_writes(pool.node(parse_address(node)), ["info"]):
-            text = f"{text.replace('took', 'may have taken')}: it refuses COMMAND INFO, which tells reads from writes"
-    if found == Return.HELD:
-        price = "End the hold soon: it keeps a failover from finishing, which can lose further writes"
-        text, remedy = f"{text}. It is held, so that no resync erases them. {price}", hold_remedy(snapshot)
-    else:
-        text, remedy = f"{text}. It could not be held", hold_before_demotion(snapshot, [parse_address(node)])
-    return {"failed": True, "settled": False, "error": "node_held", "msg": f"{text}.", "remedy": remedy}
+            return f"{text.replace('took', 'may have taken')}: it refuses COMMAND INFO, which tells reads from writes"
+    return text
 
 
 def _watchers(pool: ConnectionPool, snapshot: Snapshot, nodes: Iterable[str], rewrite: bool) -> list[Watcher]:

@@ -31,7 +31,7 @@ from .._guard.resolver import OptionError
 from .._guard.variables import Variables
 from .._records.parser import parse
 from .._roles import task_files
-from .._roles.rolling import packages, why
+from .._roles.rolling import held, packages, why
 from .._roles.rolling.containers import in_words, is_container
 from .._roles.rolling.look import (
     DEFAULT_SERVICES,
@@ -137,13 +137,23 @@ class OwnHostAction(WindowAction):
                 break
         return asdict(found)
 
-    def explain(self, down_since_s: float) -> dict[str, Any]:
-        """Return the fields of a ``Why``. It has no cause unless the run has stopped while its servers were away."""
+    def explain(self, down_since_s: float, nodes: Sequence[held.Held]) -> dict[str, Any]:
+        """Copy the data of the host's held ``nodes``, and return the fields of a ``Why``.
+
+        It has no cause unless the run has stopped while its servers were away.
+        """
         # systemd tries a few times within a second or two before it gives up.
         for _waited_s in polling_loop(Clock(), 1.0, _LOOK_AGAIN_S):
             if not (found := self._why(down_since_s)).is_starting:
                 break
-        return asdict(found)
+        return asdict(replace(found, held=tuple(filter(None, map(self._keep_dump, nodes)))))
+
+    def _keep_dump(self, node: held.Held) -> held.Held | None:
+        if not (self._planned.has_answered and (asked := held.question(self._planned, node))):
+            return None
+        kept = self._run_on_host(_ASK_HOST, {"keep": asked}, "kept").get("kept", {})
+        copy = f"{self.variables['inventory_hostname']}:{kept['copy']}" if "copy" in kept else ""
+        return replace(node, copy=copy, fault=kept.get("fault", "")) if kept else None
 
     def _why(self, down_since_s: float) -> why.Why:
         look, answer = self._planned, {}

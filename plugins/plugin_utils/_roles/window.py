@@ -282,10 +282,12 @@ def _second_masters(window: Window) -> str:
     if not (nodes := _nodes_in_visits(window, "second_masters")):
         unseen = ", ".join(_nodes_in_visits(window, "unwatched"))
         return unseen and f"The run could not watch {unseen} come back, so it cannot rule out a second master."
-    return (
-        f"{', '.join(nodes)} came back as a second master, and any writes that clients sent there are lost once the "
-        "node resyncs. If it has not resynced yet, copy those writes from it now."
-    )
+    fate = "are lost once the node resyncs. If it has not resynced yet, copy those writes from it now"
+    if dumps := _nodes_in_visits(window, "dumps"):
+        fate = (
+            f"are missing on the master. To read the data that the run has kept, start a server on {', '.join(dumps)}"
+        )
+    return f"{', '.join(nodes)} came back as a second master, and any writes that clients sent there {fate}."
 
 
 def _hosts(window: Window) -> str:

@@ -126,6 +126,7 @@
       vars:
         __rolling_action: put_back
 
+    # If a node is held for its writes as a second master, this copies its data, and the next task ends the hold.
     - name: Ask the host about any server that has not come back
       redis_ha.sentinel.rolling_steps:
         steps: [explain]
@@ -138,6 +139,8 @@
       redis_ha.sentinel.rolling_steps:
         steps: [stop]
       throttle: 1
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+      become: false
       register: rolling_result
 
     - name: Reset the results that the report reads

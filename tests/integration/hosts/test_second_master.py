@@ -13,6 +13,8 @@ import pytest
 
 from lab.clients.haproxy import AS_ADVISED, Haproxy
 from lab.clients.writers import Writer
+from lab.hosts.commands import wait_until
+from lab.hosts.container_site import DOCKER, ContainerSite
 from lab.hosts.layouts import DEBIAN, Layout, Service
 from lab.hosts.site import Site
 from lab.runners.playbooks import Workspace
@@ -36,6 +38,16 @@ RESET = """
     systemctl restart redis-server
     systemctl start redis-sentinel
     sleep 2
+  become: true
+"""
+WRITE_FIRST = """
+- name: Start the node as a master that only its own host can reach, and write to it
+  ansible.builtin.shell: |
+    set -e
+    sed -i '/^replicaof/d; s/^bind .*/bind 127.0.0.1/' {file}
+    {restart}
+    timeout 20 sh -c "until {cli} -e set first 1; do sleep 0.1; done"
+    {cli} config set bind 0.0.0.0
   become: true
 """
 INSTALL = f"""
@@ -132,3 +144,49 @@ def test_own_tasks_find_a_read_only_file_untouched(workspace):
         assert run.succeeded, run.stdout
         assert not run.result("Install redis.conf")["changed"]
         assert site.processes()["redis-a", 6379].starts == 1
+
+
+def write_first(site: Site, restart: str = "systemctl restart redis-server", cli: str = "redis-cli"):
+    """Maintain redis-b with tasks that let its node take a write as a master before the watcher can reach it."""
+    tasks = WRITE_FIRST.format(file=site.layout.nodes[0].config_file, restart=restart, cli=cli)
+    (site.project / "first.yml").write_text(tasks)
+    run = maintain_first_host(site, str(site.project / "first.yml"), rolling_hosts="redis-b")
+    assert (run.succeeded, "took writes that the master lacks" in run.message) == (False, True), run.stdout
+    return run
+
+
+def kept_without_a_hold(site: Site, run) -> str:
+    """Return the copy that the run names, once the node replicates again and can be promoted."""
+    (copy,) = re.findall(r"Its data are kept in redis-b:(/root/\S+rdb), and it may resync now", run.message)
+    assert f"start a server on redis-b:{copy}" in run.stdout
+    assert site.b.run(f"stat -c '%U %a' {copy}") == "root 600"
+    assert "sentinel:hold" not in site.b.read(site.layout.nodes[0].config_file)
+    site.wait_until_healthy()
+    assert site.command(site.b, 6379, "CONFIG", "GET", "replica-priority")[1] == "100"
+    return copy
+
+
+@pytest.mark.ci
+def test_write_that_came_first_is_kept_in_a_file_and_no_hold_is_left(workspace):
+    with Site(workspace) as site:
+        copy = kept_without_a_hold(site, write_first(site))
+        site.b.run(f"redis-server --port 7000 --dir /root --dbfilename {copy.rpartition('/')[2]} --daemonize yes")
+        wait_until(lambda: site.b.run("redis-cli -p 7000 get first", check=False) == "1", "the write")
+        (site.project / "first.yml").write_text("- ansible.builtin.debug:")
+        resumed = maintain_first_host(site, str(site.project / "first.yml"), rolling_hosts="redis-b")
+        assert (resumed.succeeded, copy in resumed.stdout) == (True, True), resumed.stdout
+
+
+def test_write_that_came_first_is_copied_out_of_a_container(workspace):
+    with ContainerSite(workspace, DOCKER, node_config=["bind 0.0.0.0"]) as site:
+        copy = kept_without_a_hold(site, write_first(site, "docker restart node", "docker exec node redis-cli"))
+        assert site.b.run(f"grep -c first {copy}") == "1"
+
+
+def test_node_stays_held_if_its_data_cannot_be_copied(workspace):
+    with Site(workspace) as site:
+        site.b.run("mount -t tmpfs -o ro,size=1m none /root")
+        run = write_first(site)
+        assert "cannot be copied to /root: Read-only file system. So it stays held." in run.message
+        assert site.command(site.b, 6379, "GET", "first") == "1"
+        assert site.command(site.b, 6379, "CONFIG", "GET", "replica-priority")[1] == "0"

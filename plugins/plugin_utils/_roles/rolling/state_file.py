@@ -70,8 +70,8 @@ class Record:
             asked for.
         moves: What became of each master that was to leave a host.
         visits: For each time that hosts were taken away: ``hosts``, ``outcome``, ``began_at``, ``ended_at``, and any
-            ``second_masters``, ``unwatched`` nodes, ``lost_masters``, ``restarted_masters``, and the servers on other
-            hosts that were ``restarted_elsewhere``.
+            ``second_masters``, the copies of their data as ``dumps``, ``unwatched`` nodes, ``lost_masters``,
+            ``restarted_masters``, and the servers on other hosts that were ``restarted_elsewhere``.
         in_hand: The hosts that were begun and are not done.
         cordoned: The hosts that the run cordoned when it stopped, because their replicas could not take over.
         blocked_before: The replicas that could not take over before the maintenance touched their hosts.

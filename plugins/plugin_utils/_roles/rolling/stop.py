@@ -8,10 +8,14 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any
 
 from ..._common.results import Result
+from ..._records.parser import parse
+from ..._records.task import TaskResult
 from ..window import failure_of, hook_cause
+from . import held
 from .groups import RefusalError
 from .state_file import Record, explain
 from .turn import Turn
@@ -50,6 +54,8 @@ def record_stop(turn: Turn) -> dict[str, Any]:
         message = explain(refusal, turn.batch.state_path)
         return {"state": {}, "done": [], "left": [], "stage": "look", "msg": message}
     left = [host for host in record.hosts if host not in record.done]
+    if turn.progress.held:
+        _end_holds(turn)
     if stage:
         is_untouched = stage in ("late", "look", "done") or (stage == "state" and not record.in_hand)
         record = record if is_untouched else turn.with_visit(record, f"stopped {STAGES[stage]}")
@@ -63,6 +69,19 @@ def record_stop(turn: Turn) -> dict[str, Any]:
         )
     where = {"stopped_at": list(turn.batch.hosts), "stage": stage}
     return {"state": record.as_result(), "done": list(record.done), "left": left, **where, "msg": message}
+
+
+def _end_holds(turn: Turn) -> None:
+    """Let each held node replicate again whose host has a copy of its data, and make that part of the failure."""
+    progress = turn.progress
+    nodes = held.with_copies(progress.held, [it for why in turn.whys for it in why.held])
+    if run_ids := {it.node: it.run_id for it in nodes if it.copy}:
+        ended = turn.run_module("wait_for_servers", {**turn.role_options("rewrite_config"), "_release": run_ids})
+        faults = ended.get("faults") or dict.fromkeys(run_ids, parse(TaskResult, ended).reason)
+        nodes = [replace(it, fault=faults.get(it.node, it.fault)) for it in nodes]
+    is_outdated = progress.failure.startswith(tuple(it.cause for it in nodes))
+    progress.failure = " ".join([progress.failure] * (not is_outdated) + [held.message(nodes)])
+    progress.doubts = {**progress.doubts, "dumps": [it.copy for it in nodes if it.copy]}
 
 
 def _cause(turn: Turn) -> str:

@@ -20,6 +20,7 @@ from ..._records.task import TaskResult
 from ..pending_edits import Answer
 from .batch import Batch, Takedown
 from .groups import MasterGroup, Node
+from .held import Held
 from .restart import Restart
 from .servers import run_ids
 from .state_file import Record, read_record
@@ -42,6 +43,7 @@ class Progress:
         copied: The nodes whose redis.conf is still to be restored.
         watcher: What finds the watcher of the nodes again.
         doubts: The nodes that may have lost writes at their restart, by the key under which the visit records them.
+        held: The nodes that the watcher has held, because they have taken writes as second masters.
         down_since_s: When the maintenance began, in Unix time; 0 before that, and once the servers are back.
         late_s: How long the first part of the wait has lasted in vain. ``silent`` has the servers that did not answer.
         old_ids: What to do about Sentinels that have come back with new ids.
@@ -61,6 +63,7 @@ class Progress:
     copied: tuple[Node, ...] = ()
     watcher: Result = field(default_factory=dict)
     doubts: Result = field(default_factory=dict)
+    held: tuple[Held, ...] = ()
     down_since_s: float = 0.0
     late_s: float = 0.0
     silent: tuple[str, ...] = ()

@@ -20,6 +20,7 @@ from ..._common.host_match import host_part
 from ..._common.text import clean, inert
 from ..._records.parser import parse
 from .containers import in_words, is_container
+from .held import Held
 from .look import Look, Server
 
 _TIMEOUT = " If it needs longer to load its data, raise TimeoutStartSec in that unit."
@@ -76,6 +77,7 @@ class Why:
         run_began_s: Identifies the run, because a play may have several.
         causes: What the host shows about each server that is down or has logged an error.
         down: The addresses of the servers that are down. ``given_up`` has those for which it is no use to wait.
+        held: The host's held nodes, each with the copy of its data or with a fault.
     """
 
     run_began_s: str
@@ -83,6 +85,7 @@ class Why:
     down: tuple[str, ...]
     given_up: tuple[str, ...]
     is_starting: bool
+    held: tuple[Held, ...] = ()
 
 
 def question(look: Look, age_s: float) -> dict[str, Any]:

@@ -1,0 +1,64 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Lets a held second master save its data, and ends its hold once its host has a copy of that file.
+
+A hold must not outlast the run: Sentinel cannot promote a held node, and waits for it in each failover.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from .._client.config_file import rewrite_config
+from .._client.connection import Client
+from .._client.pool import ConnectionPool
+from .._client.views import ask_node_and_settings
+from .._model.address import parse_address
+from .._model.errors import ServerError
+from .._model.hold import PLACEHOLDER_AUTH, is_held
+from .._model.replies import parse_info
+from .._recover.settings import release_commands
+from .._state.saving import is_broken_by_rewrite
+
+
+def save(client: Client, timeout_s: float) -> dict[str, Any]:
+    """Let a held node write its dump file. Return what finds that file on its host, or the ``fault``."""
+    try:
+        settings = client.query_many([("CONFIG", "GET", it) for it in ("dir", "dbfilename", "rdb-del-sync-files")])
+        folder, name, is_deleted = ("".join(it[1:]) for it in settings)
+        if is_deleted == "yes":
+            return {"fault": "its rdb-del-sync-files asks that no data stay on disk"}
+        # It serves only stale data now, so it may block.
+        client.query("SAVE", timeout_s=timeout_s)
+        info = parse_info(client.query("INFO"))
+    except ServerError as error:
+        return {"fault": error.message}
+    found = {"pid": info["process_id"], "saved_s": int(info["rdb_last_save_time"])}
+    return {"run_id": info["run_id"], "file": f"{folder}/{name}", **found}
+
+
+def end_holds(pool: ConnectionPool, rewrite: bool, run_ids: Mapping[str, str]) -> dict[str, Any]:
+    """Let these nodes replicate again. Return the ``faults`` by node; that of a released node is empty."""
+    faults = {node: _release(pool.node(parse_address(node)), run_id, rewrite) for node, run_id in run_ids.items()}
+    return {"faults": faults, "changed": not all(faults.values())}
+
+
+def _release(client: Client, run_id: str, rewrite: bool) -> str:
+    try:
+        node = ask_node_and_settings(client)
+        if node.run_id != run_id or node.is_master:
+            return "it has restarted or become a master since it saved them"
+        has_placeholder = PLACEHOLDER_AUTH in client.query("CONFIG", "GET", "masterauth")
+        commands = release_commands(node, has_placeholder) if is_held(node) else []
+        # Its demotion has written the hold into its file.
+        if rewrite and not is_broken_by_rewrite(node):
+            rewrite_config(client, *commands)
+        else:
+            client.query_many(commands)
+    except ServerError as error:
+        return error.message
+    return ""

@@ -1,0 +1,124 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A held second master is released only once its data are in a file that nothing overwrites."""
+
+from __future__ import annotations
+
+import os
+import time
+from dataclasses import replace
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._host import dumps
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ReplyError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.hold import PLACEHOLDER_AUTH, Hold
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._restart import holds
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.held import Held, question
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.turn import StopError
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window
+from unit.builders import R, master_node, replica_node
+from unit.plugins.plugin_utils._roles.test_rolling import Visit, at
+from unit.plugins.plugin_utils._roles.test_rolling_why import ADDRESS, LOOK, why
+from unit.scripted import ScriptedFleet
+
+SAVED = {"run_id": "0123456789", "file": "/data/dump.rdb", "pid": "7", "saved_s": 99}
+HELD = parse(Held, {"node": ADDRESS, "cause": "It took writes", **SAVED})
+COPIED = replace(HELD, copy="redis-1:/root/a.rdb")
+
+
+def node_with(refused="", **settings):
+    def answer(words):
+        if words[0] == refused:
+            return ReplyError(str(R), "NOPERM", "no")
+        if words[:2] == ("CONFIG", "GET"):
+            return [words[2], {"dir": "/data", "dbfilename": "dump.rdb", **settings}.get(words[2], "no")]
+        return "run_id:0123456789\nprocess_id:7\nrdb_last_save_time:99\n" if words == ("INFO",) else "OK"
+
+    return ScriptedFleet([], {R: answer})
+
+
+def test_node_saves_unless_it_may_not():
+    assert holds.save(node_with().node(R), 5) == SAVED
+    assert holds.save(node_with("SAVE").node(R), 5).keys() == {"fault"}
+    pool = node_with(**{"rdb-del-sync-files": "yes"})
+    assert (holds.save(pool.node(R), 5).keys(), ("SAVE",) in pool.sent(R)) == ({"fault"}, False)
+
+
+@pytest.mark.parametrize(
+    ("node", "run_id", "rewrite", "refused", "is_released"),
+    [
+        (replica_node, "saved", True, "", True),
+        (replica_node, "saved", False, "", True),
+        (replica_node, "restarted", True, "", False),
+        (master_node, "saved", True, "", False),
+        (replica_node, "saved", True, "CONFIG", False),
+    ],
+)
+def test_only_the_replica_that_has_saved_is_released(node, run_id, rewrite, refused, is_released, monkeypatch):
+    view = replace(node(R), run_id=run_id, config={"masteruser": Hold("repl", 70).marker})
+    monkeypatch.setattr(holds, "ask_node_and_settings", lambda _client: view)
+    pool = node_with(refused, masterauth=PLACEHOLDER_AUTH)
+    result = holds.end_holds(pool, rewrite, {str(R): "saved"})
+    assert (not result["faults"][str(R)], result["changed"]) == (is_released, is_released)
+    undone = [("replica-priority", 70), ("masterauth", ""), ("masteruser", "repl")]
+    assert [it[2:] for it in pool.sent(R) if it[1] == "SET"] == undone * is_released
+    assert (("CONFIG", "REWRITE") in pool.sent(R)) == (is_released and rewrite)
+
+
+@pytest.mark.parametrize("fault", ["", "older than its save", "over half", "No such file", "File exists", "No space"])
+def test_host_copies_the_saved_file_whole_or_not_at_all(fault, tmp_path, monkeypatch):
+    def fail(_descriptor):
+        raise OSError(28, "No space left on device")
+
+    file, copy = tmp_path / "dump.rdb", tmp_path / "copy.rdb"
+    monkeypatch.setenv("HOME", str(tmp_path))
+    monkeypatch.setattr(dumps.shutil, "disk_usage", lambda _path: SimpleNamespace(free=10 - (fault == "over half")))
+    monkeypatch.setattr(dumps.os, "fsync", fail if fault == "No space" else os.fsync)
+    for path in [file] * (fault != "No such file") + [copy] * (fault == "File exists"):
+        path.write_text("REDIS")
+    saved_s = int(time.time()) + 3600 * ("older" in fault)
+    kept = dumps.keep_dump(None, "", str(os.getpid()), str(file), saved_s, copy.name)
+    if fault:
+        assert (fault in kept["fault"], copy.exists()) == (True, fault == "File exists")
+    else:
+        assert (kept, copy.read_text(), copy.stat().st_mode & 0o777) == ({"copy": str(copy)}, "REDIS", 0o600)
+
+
+def test_host_is_asked_only_for_its_own_nodes_that_have_saved():
+    assert question(LOOK, HELD)["name"] == "second-master-6379-01234567.rdb"
+    assert question(LOOK, replace(HELD, node="192.0.2.2:6379")) == question(LOOK, replace(HELD, fault="no")) == {}
+
+
+@pytest.mark.parametrize(
+    ("answered", "release", "said"),
+    [
+        ([COPIED], {"faults": {ADDRESS: ""}}, "are kept in redis-1:/root/a.rdb, and it may resync now. Done"),
+        (
+            [COPIED],
+            {"faults": {ADDRESS: "no"}},
+            "are kept in redis-1:/root/a.rdb, but it could not be released: no. So",
+        ),
+        (
+            [COPIED],
+            {"failed": True, "msg": "gone"},
+            "are kept in redis-1:/root/a.rdb, but it could not be released: gone",
+        ),
+        ([replace(HELD, fault="no room")], None, "could not be kept in a file: no room. So it stays held."),
+        ([], None, "could not be kept in a file: its host could not be asked. So it stays held."),
+    ],
+)
+def test_stop_releases_only_a_node_whose_data_are_copied_and_says_where_they_are(answered, release, said):
+    held = [{"node": ADDRESS, "cause": HELD.cause, **SAVED}]
+    wait = {"failed": True, "settled": False, "msg": "It took writes. It is held.", "returns": {ADDRESS: "held"}}
+    visit = Visit(at(["redis-1"], wait_for_servers=[{**wait, "held": held}, release]), ("check", "drain"))
+    visit.steps.whys = [replace(why(""), held=tuple(answered))]
+    with pytest.raises(StopError):
+        visit.run("verify")
+    stopped = visit.steps.record_stop()
+    assert f"for its servers: It took writes. Its data {said}" in stopped["msg"]
+    assert visit.arguments["wait_for_servers"].get("_release") == (release and {ADDRESS: HELD.run_id})
+    headline = judge(read_window({"role": "rolling", "state": stopped["state"]})).headline
+    assert (f"start a server on {COPIED.copy}" in headline) == bool(release)
