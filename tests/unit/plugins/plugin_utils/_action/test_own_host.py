@@ -12,6 +12,8 @@ import pytest
 from ansible.errors import AnsibleConnectionFailure
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._input.secrets import Mask
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action import own_host, upgrade
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.held import Held
 from unit.plugins.plugin_utils._roles.shorthand import answered, seen
 from unit.plugins.plugin_utils._roles.test_rolling_containers import ON_HOST, PID_1, host
 from unit.plugins.plugin_utils._roles.test_rolling_packages import OWNED
@@ -212,7 +214,18 @@ def test_host_is_asked_why_only_while_its_servers_are_away_and_if_the_plan_could
 ):
     action = Host("own.yml", planned)
     action.looks = iter(["state failed/failed"])
-    assert bool(action.explain(down_since_s)["causes"]) == is_asked
+    assert bool(action.explain(down_since_s, [])["causes"]) == is_asked
+
+
+@pytest.mark.parametrize(
+    ("kept", "told"),
+    [({"copy": "/root/a"}, [(f"{NODE}:/root/a", "")]), ({"fault": "no room"}, [("", "no room")]), ({}, [])],
+)
+def test_host_tells_where_it_has_copied_the_data_of_its_held_node(kept, told):
+    action = Host("own.yml", STORE)
+    action._execute_module = lambda *_arguments, **_more: {"kept": kept}
+    nodes = [parse(Held, {"node": it}) for it in ("192.0.2.1:6379", "192.0.2.2:6379")]
+    assert [(it["copy"], it["fault"]) for it in action.explain(0.0, nodes)["held"]] == told
 
 
 @pytest.mark.parametrize(
