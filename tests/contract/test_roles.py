@@ -402,6 +402,16 @@ def all_tasks(found: Any) -> Iterator[dict[str, Any]]:
 FILES = sorted((*ROOT.glob("roles/*/tasks/*.yml"), *ROOT.glob("playbooks/*.yml")))
 
 
+def test_failback_of_a_rolling_maintenance_sets_every_option_of_move_back() -> None:
+    """One that is left out, such as `not_after`, would have its default. The state file has the targets."""
+    tasks = all_tasks(load(ROOT / "roles/rolling/tasks/redis_ha_give_back.yml"))
+    (given,) = (it["vars"] for it in tasks if "ansible.builtin.include_role" in it)
+    assert {it for it in defaults("move_back") if it.startswith("move_back_")} - set(given) == {
+        "move_back_targets",
+        "move_back_run_once",
+    }
+
+
 def test_every_delegated_task_sets_become_explicitly() -> None:
     """With `ansible-playbook -b`, Ansible would run a task that is delegated to the controller as root."""
     tasks = [(path, task) for path in FILES for task in all_tasks(load(path))]

@@ -51,9 +51,11 @@ def test_restart_touches_only_the_servers_containers_and_keeps_the_edit_of_a_mou
         for host in site.hosts:
             host.run(f"echo 'timeout 777' >>{NODE.config_file}")
         before = site.start_times()
+        (site.project / "after.yml").write_text("- {name: The last task, ansible.builtin.debug: {}}")
         with no_write_is_lost(site):
-            run = roll(site, "restart")
+            run = roll(site, "restart", rolling_after_tasks=str(site.project / "after.yml"))
             assert run.succeeded, run.stdout
+        assert len(run.results("The last task")) == 3
         assert f"redis-b: has no master now; {plan}" in plan_of(run)
         assert "Warning: " not in plan_of(run)
         assert restarted_since(site, before) == servers_of(*site.hosts)

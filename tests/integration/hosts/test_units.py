@@ -135,6 +135,7 @@ def test_unit_that_also_runs_something_else_is_not_restarted_and_a_server_left_r
         )
 
 
+@pytest.mark.ci
 def test_node_on_a_full_disk_is_named_and_not_killed_and_a_slow_save_is_awaited(workspace):
     with Site(workspace, node_config=["stop-writes-on-bgsave-error no"]) as site:
         site.b.run(

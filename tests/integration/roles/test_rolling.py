@@ -35,6 +35,8 @@ COMMAND = "ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory -
 PLAYBOOKS = CHECKOUT / "playbooks"
 HOSTS = tuple(f"127.0.0.{number}" for number in range(1, 6))
 NAMES = ("shop", "cart", "user")
+UNREACHABLE = {"ansible_connection": "ssh", "ansible_port": 1}
+BATCH = {"rolling_hosts": "redis-4,redis-5", "rolling_serial": 2}
 
 
 @pytest.fixture(scope="module")
@@ -223,12 +225,8 @@ def test_host_stays_cordoned_until_its_maintenance_and_its_handlers_succeed(
     only = {"rolling_hosts": "redis-1", "rolling_cordon": True, "rolling_maintenance_tasks": str(work)}
     only["rolling_give_back"] = True
     before = masters(fleet)
-    role = tmp_path / "configure"
-    (role / "tasks").mkdir(parents=True)
-    (role / "handlers").mkdir()
-    (role / "tasks/main.yml").write_text("- command: 'true'\n  notify: restart\n")
-    (role / "handlers/main.yml").write_text("- name: restart\n  fail:\n    msg: the new configuration is not valid\n")
-    work.write_text(f"- include_role:\n    name: {role}\n")
+    handler = {"name": "restart", "fail": {"msg": "the new configuration is not valid"}}
+    work.write_text(json.dumps([notifying_role(tmp_path, handler)]))
     assert roll(workspace, fleet, "", tmp_path / "state.json", **only).message.startswith(
         "Stopped at redis-1, during the maintenance itself: redis-1: the new configuration is not valid."
     )
@@ -361,19 +359,36 @@ def test_awx_rolling_job_in_check_mode_prints_host_order_and_changes_nothing(
     assert not (tmp_path / "state.json").exists()
 
 
-def test_per_host_hooks_run_in_order_and_hook_failure_stops_whole_batch(workspace: Workspace, tmp_path: Path) -> None:
-    """Only Sentinels are on redis-4 and redis-5, so they go together."""
+@pytest.fixture
+def five() -> Iterator[Deployment]:
+    """Only Sentinels are on redis-4 and redis-5, so they can be one batch."""
+    with Deployment(replicas=2, sentinels=5, host=HOSTS, down_after_ms=15_000) as started:
+        yield started
+
+
+def notifying_role(folder: Path, handler: dict[str, Any]) -> dict[str, Any]:
+    """Write a role that notifies this handler, and return the task that includes it."""
+    for kind, task in (("tasks", {"command": "true", "notify": handler["name"]}), ("handlers", handler)):
+        (folder / "configure" / kind).mkdir(parents=True)
+        (folder / "configure" / kind / "main.yml").write_text(json.dumps([task]))
+    return {"include_role": {"name": str(folder / "configure")}}
+
+
+def test_per_host_hooks_run_in_order_and_hook_failure_stops_whole_batch_and_its_handlers(
+    five: Deployment, workspace: Workspace, tmp_path: Path
+) -> None:
+    notifying = notifying_role(tmp_path, {"name": "Hook handler", "debug": {}})
     for stage in ("before", "maintenance", "after", "failure"):
         task = {"name": f"Hook {stage}", "fail" if stage == "after" else "debug": {"msg": "{{ inventory_hostname }}"}}
-        (tmp_path / f"{stage}.yml").write_text(json.dumps([{**task, "loop": [1]}]))
+        (tmp_path / f"{stage}.yml").write_text(json.dumps([*[notifying] * (stage == "after"), {**task, "loop": [1]}]))
     hosts = inventory(workspace).rstrip()
     hosts += f" rolling_before_tasks={tmp_path}/before.yml rolling_after_tasks={tmp_path}/after.yml\n"
     given: dict[str, Any] = {
         f"rolling_{stage}_tasks": f"{tmp_path}/{stage}.yml" for stage in ("maintenance", "failure")
     }
-    given |= {"rolling_hosts": "redis-4,redis-5", "rolling_serial": 2, "rolling_state_file": f"{tmp_path}/state"}
-    with Deployment(replicas=2, sentinels=5, host=HOSTS, down_after_ms=15_000) as five:
-        run = workspace.run("rolling_maintenance.yml", {**given, "sentinels": five.sentinel_addresses}, inventory=hosts)
+    given |= {**BATCH, "rolling_state_file": f"{tmp_path}/state"}
+    run = workspace.run("rolling_maintenance.yml", {**given, "sentinels": five.sentinel_addresses}, inventory=hosts)
+    assert "Hook handler" not in run.stdout
     hooks = [name.removeprefix("Hook ") for name in run.tasks() if name.startswith("Hook ")]
     assert hooks == ["before", "maintenance", "maintenance", "after", "failure", "failure"], run.stdout
     stopped = run.artifacts["redis_ha_rolling"]
@@ -441,20 +456,37 @@ def test_each_step_is_shown_once_where_it_happens(workspace: Workspace, tmp_path
     assert run.result("Hook before")["group_names"] == ["redis_ha_rolling_now"]
 
 
-def test_failed_step_sends_every_host_of_the_batch_to_its_failure_tasks(workspace: Workspace, tmp_path: Path) -> None:
-    """Only Sentinels are on redis-4 and redis-5, so they go together. The maintenance leaves one of them down."""
+def test_failed_step_sends_the_whole_batch_to_its_failure_tasks_and_resumes_without_the_named_sentinel(
+    five: Deployment, workspace: Workspace, tmp_path: Path
+) -> None:
     (tmp_path / "failure.yml").write_text(json.dumps([{"name": "Hook", "debug": {"var": "rolling_result.stage"}}]))
-    given = {"rolling_hosts": "redis-4,redis-5", "rolling_serial": 2, "rolling_stall_timeout": 2}
-    with (
-        Deployment(replicas=2, sentinels=5, host=HOSTS, down_after_ms=15_000) as five,
-        DowntimeTracker(five) as away,
-        Restarter(five, away) as restarter,
-    ):
+    given = {**BATCH, "sentinels": five.sentinel_addresses[4], "rolling_failure_tasks": f"{tmp_path}/failure.yml"}
+    with DowntimeTracker(five) as away, Restarter(five, away) as restarter:
         restarter.keeps_down.add(HOSTS[4])
-        hook = {"rolling_failure_tasks": f"{tmp_path}/failure.yml"}
-        run = roll(workspace, five, restarter.url, tmp_path / "state.json", **given, **hook)
-    assert [it["rolling_result.stage"] for it in run.results("Hook")] == ["wait", "wait"], run.stdout
-    assert run.message.startswith("Stopped at redis-4, redis-5, while waiting for its servers: ")
+        run = roll(workspace, five, restarter.url, tmp_path / "state.json", **given, rolling_stall_timeout=2)
+        assert [it["rolling_result.stage"] for it in run.results("Hook")] == ["wait", "wait"], run.stdout
+        assert run.message.startswith("Stopped at redis-4, redis-5, while waiting for its servers: ")
+        restarter.keeps_down.clear()
+        resumed = roll(workspace, five, restarter.url, tmp_path / "state.json", **given)
+    assert resumed.succeeded, resumed.stdout
+
+
+@pytest.mark.parametrize(
+    ("task", "said"),
+    [
+        ({"raw": "true", "vars": UNREACHABLE}, "because a host became unreachable or left the play: redis-5."),
+        ({"command": "{{ ansible_playbook_python }} -c {{ raise_quorum | quote }}"}, "now has a quorum for mymaster"),
+    ],
+    ids=["unreachable", "harmed"],
+)
+def test_batch_stops_for_its_second_host(
+    task: dict[str, Any], said: str, five: Deployment, workspace: Workspace, tmp_path: Path
+) -> None:
+    (tmp_path / "work.yml").write_text(json.dumps([{**task, "when": "inventory_hostname == 'redis-5'"}]))
+    client = f"redis.Redis({HOSTS[4]!r}, {five.sentinels[4].port})"
+    given = {"raise_quorum": f"import redis; {client}.sentinel_set('mymaster', 'quorum', 5)", **BATCH}
+    run = roll(workspace, five, "", tmp_path / "state.json", rolling_maintenance_tasks=f"{tmp_path}/work.yml", **given)
+    assert (said in run.message, "Done: none." in run.message) == (True, True), run.stdout
 
 
 def test_hook_that_gets_the_roles_main_yml_stops_but_gets_the_users_host_yml(

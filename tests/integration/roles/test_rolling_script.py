@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 import shutil
+import signal
 import subprocess
 import time
 from collections.abc import Iterator
@@ -312,3 +313,12 @@ def test_edit_by_a_quick_rerun_is_not_taken_for_the_rewrite_of_the_killed_run(pa
     assert "Copy any missing edits" in call("put_back", node, status=1)
     assert (restarted(node)[0], node.config_path.stat().st_mode & 0o777) == (300, 0o600)
     node.config_path.with_name(f"{node.config_path.name}.redis_ha_earlier").unlink()
+
+
+@pytest.mark.parametrize("program", ["redis-server", "valkey-server", "other"])
+def test_stop_of_a_container_signals_only_a_server(program: str, tmp_path: Path) -> None:
+    """The script knows a server by its program's name."""
+    script = CHECKOUT / "roles/rolling/files/redis_ha_restart.sh"
+    with subprocess.Popen([shutil.copy("/bin/sleep", tmp_path / program), "3"]) as process:
+        subprocess.run(["/bin/sh", script, "stop", "docker/node", str(process.pid)], check=True)
+    assert process.returncode == (0 if program == "other" else -signal.SIGTERM)
