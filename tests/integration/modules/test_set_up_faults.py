@@ -160,14 +160,15 @@ def test_ca_rejected_by_python_3_13_is_reported_with_working_remedy(tmp_path: Pa
     leaf = "-addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=CA:FALSE"
     openssl(tmp_path, f"req -x509 {new_key} -keyout s.key -subj /CN=s -CA ca.crt -CAkey ca.key {leaf} -out s.crt")
     pair = KeyPair(tmp_path / "s.crt", tmp_path / "s.key")
-    certificates = replace(
-        make_certificates(tmp_path / "unused", auth_clients=False), ca=tmp_path / "ca.crt", server=pair, client=pair
-    )
+    # The lab's own Python may be just as strict.
+    openssl(tmp_path, "req -x509 -key ca.key -subj /CN=ca -addext keyUsage=keyCertSign -out labs-ca.crt")
+    unused = make_certificates(tmp_path / "unused", auth_clients=False)
+    certificates = replace(unused, ca=tmp_path / "labs-ca.crt", server=pair, client=pair)
     # ansible-core and redis-py are pure Python, so this Python can borrow them.
     environment = {"PYTHONPATH": os.pathsep.join((str(COLLECTIONS), sysconfig.get_path("purelib")))}
     with Deployment("redis-7.0", replicas=0, sentinels=1, tls=certificates) as deployment:
         options = {"python": str(python), "environment": environment, "tls": True}
-        refused = run("topology_info", deployment, ca_certs=str(certificates.ca), **options)
+        refused = run("topology_info", deployment, ca_certs=str(tmp_path / "ca.crt"), **options)
         assert refused["error"] == "sentinel_tls", refused
         assert "Python 3.13 and later reject" in refused["msg"]
         assert "does not include key usage extension" in refused["msg"]

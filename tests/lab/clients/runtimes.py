@@ -155,7 +155,7 @@ def _perl(folder: Path) -> Runtime:
 RUNTIMES: Mapping[str, Callable[[Path], Runtime]] = {
     "python": partial(
         _python,
-        ("redis==8.1.0", "valkey==6.2.0", "valkey-glide==2.6.2", "coredis==6.9.0", "celery==5.7.0", "rq==2.12.0"),
+        ("redis==8.1.0", "valkey==6.2.0", "valkey-glide==2.7.0", "coredis==6.9.0", "celery==5.7.0", "rq==2.12.0"),
     ),
     "python-older": partial(_python, ("redis==5.2.1", "celery==5.5.3", "kombu==5.5.4", "rq==2.6.0")),
     "arq": partial(_python, ("arq==0.28.0", "redis==5.3.1")),
