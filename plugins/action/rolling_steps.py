@@ -75,7 +75,7 @@ class ActionModule(UpgradeAction):
                 replace_file(path, json.dumps({"progress": asdict(progress), "results": results}), 0o600)
             except OSError as error:
                 # By default this folder is on the disk of the state file. The summary must not need room there.
-                if wanted != ["stop"]:
+                if wanted not in (["save_held"], ["stop"]):
                     return {"failed": True, "msg": f"{path} cannot be written: {error.strerror}."}
         return {**self._module_warnings_and_diff, **results[key]}
 
@@ -99,6 +99,9 @@ class ActionModule(UpgradeAction):
         )
         lost = [host for host in hosts if host not in self.variables["ansible_play_batch"]]
         steps.note_hosts(lost, {host: self.mask(it.get(TASK_FAILURES) or {}) for host, it in hosts.items()})
+        if wanted == ["save_held"]:
+            steps.save_held()
+            return {}
         if wanted == ["stop"]:
             return steps.record_stop()
         try:

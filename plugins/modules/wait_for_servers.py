@@ -59,10 +59,10 @@ options:
       - Internal to the role rolling, and may change in any release. The C(nodes) to watch while they restart. With
         C(file), report what their watcher has seen. Without it, start the watcher instead of waiting.
     type: dict
-  _release:
+  _holds:
     description:
-      - Internal to the role rolling, and may change in any release. The run id of each node whose hold is to end,
-        instead of waiting.
+      - Internal to the role rolling, and may change in any release. Instead of waiting, let the nodes that the watcher
+        of C(file) has held save their data. With C(run_ids), end the holds of these nodes.
     type: dict
 seealso:
   - module: redis_ha.sentinel.drain
@@ -168,7 +168,7 @@ from ..module_utils._client.snapshots import take_snapshots, watched_masters
 from ..module_utils._model.errors import LinkError, RefusedError
 from ..module_utils._model.snapshot import Snapshot
 from ..module_utils._restart.holds import end_holds
-from ..module_utils._restart.main import begin_watch, end_watch
+from ..module_utils._restart.main import begin_watch, end_watch, save_held
 from ..module_utils._wait.deadline import ATTEMPTS
 from ..module_utils._wait.replicas import attempts
 from ..module_utils._wait.second_masters import CHANGES_OF_ROLE, second_masters
@@ -223,8 +223,9 @@ def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     rewrite, timeout_s = module.params["rewrite_config"], module.params["timeout"]
     if watch and "file" not in watch:
         return {**NOTHING, **begin_watch(pool, rewrite, timeout_s, **watch)}
-    if module.params["_release"]:
-        return {**NOTHING, "settled": True, **end_holds(pool, rewrite, module.params["_release"])}
+    if holds := module.params["_holds"]:
+        done = end_holds(pool, rewrite, **holds) if "run_ids" in holds else save_held(pool, timeout_s, **holds)
+        return {**NOTHING, "settled": True, **done}
     try:
         names = list(expected) or watched_masters(pool)
     except RefusedError as error:
@@ -238,7 +239,7 @@ def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
         awaited = expected.get(name) or everything(snapshot)
         rows += missing(snapshot, awaited, module.params["max_lag_bytes"])
         samples.update(with_login_errors(pool, snapshot.master_address, attempts(snapshot, awaited.nodes)))
-    watched = end_watch(pool, snapshots, rewrite, timeout_s, not rows, **watch) if watch else {}
+    watched = end_watch(pool, snapshots, rewrite, not rows, **watch) if watch else {}
     for snapshot in snapshots.values() if watch else ():
         watched = {**lasting_disagreement(snapshot), **watched}
     strays = [

@@ -162,7 +162,7 @@ def test_rolling_role_names_every_step_and_no_other():
     named = set(", ".join(re.findall(r"steps: \[(.*)\]", ROLLING_TASKS)).split(", "))
     steps = set(STEPS)
     assert (
-        named - {"look", "upgrade", "restart", "images", "await_start", "explain", "stop"},
+        named - {"look", "upgrade", "restart", "images", "await_start", "save_held", "explain", "stop"},
         set(ALWAYS) - steps,
     ) == (
         steps,

@@ -124,7 +124,7 @@ SERVERS: dict[str, dict[str, Any]] = {
     "demote": {"type": "bool", "default": False},
     "rewrite_config": {"type": "bool", "default": True},
     "_watch": {"type": "dict"},
-    "_release": {"type": "dict"},
+    "_holds": {"type": "dict"},
     **WAITING,
 }
 """The options of ``wait_for_servers`` alone."""

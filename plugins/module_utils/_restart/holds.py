@@ -26,8 +26,13 @@ from .._state.saving import is_broken_by_rewrite
 
 
 def save(client: Client, timeout_s: float) -> dict[str, Any]:
-    """Let a held node write its dump file. Return what finds that file on its host, or the ``fault``."""
+    """Let a held node write its dump file. Return what finds that file on its host, or the ``fault``.
+
+    Return nothing if the node is not held.
+    """
     try:
+        if not is_held(ask_node_and_settings(client)):
+            return {}
         settings = client.query_many([("CONFIG", "GET", it) for it in ("dir", "dbfilename", "rdb-del-sync-files")])
         folder, name, is_deleted = ("".join(it[1:]) for it in settings)
         if is_deleted == "yes":

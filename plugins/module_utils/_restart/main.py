@@ -29,7 +29,7 @@ from .._client.second_master import possible_writes
 from .._client.snapshots import take_snapshots
 from .._model.address import Address, parse_address
 from .._model.errors import ServerError
-from .._model.hold import PRICE_OF_A_HOLD, is_held
+from .._model.hold import PRICE_OF_A_HOLD
 from .._model.identity import own_nodes
 from .._model.rolling_lock import FREE_AFTER_S
 from .._model.snapshot import NodeView, Snapshot
@@ -45,7 +45,6 @@ CONNECT_TIMEOUT_S = 1.0
 LOOK_FOR_RUN_S = 3.0
 DESERTED_S = 5
 """After so long without any Sentinel, nothing could be decided, and the addresses may soon be somebody else's."""
-_HAS_WRITES = (Return.HELD, Return.WRITTEN)
 
 
 class Run(NamedTuple):
@@ -91,7 +90,6 @@ def end_watch(
     pool: ConnectionPool,
     snapshots: Mapping[str, Snapshot],
     rewrite: bool,
-    timeout_s: float,
     is_settled: bool,
     nodes: Mapping[str, Sequence[str]],
     file: str,
@@ -111,30 +109,31 @@ def end_watch(
                 found, is_changed = max(Return.UNSEEN, watcher.end_second_master(), key=list(Return).index), True
                 returns[str(watcher.node.address)] = found
     result = {"returns": {node: str(it) for node, it in returns.items()}, "changed": is_changed}
-    written = {it: name for name, them in nodes.items() for it in them if returns.get(it) in _HAS_WRITES}
-    if written:
-        return {**result, **_failure(pool, written, returns, timeout_s)}
+    for name, them in nodes.items():
+        if written := [it for it in them if returns.get(it) in (Return.HELD, Return.WRITTEN)]:
+            return {**result, **_failure(pool, take_snapshots(pool, [name])[name], written[0], returns[written[0]])}
     if is_settled and file:
         Path(file).unlink(missing_ok=True)
     return result
 
 
-def _failure(
-    pool: ConnectionPool, written: Mapping[str, str], returns: Mapping[str, Return], timeout_s: float
-) -> dict[str, Any]:
-    """Fail for the nodes in ``written``, which has their masters' names. Those that are ``held`` save their data."""
-    snapshots = take_snapshots(pool, set(written.values()))
-    held = [it for it, name in written.items() if is_held(snapshots[name].node(parse_address(it)))]
-    # Writes that nothing protects are the most urgent.
-    node = min(written, key=lambda it: returns[it] == Return.HELD)
-    if returns[node] == Return.HELD:
-        text = f"It is held, so that no resync erases them. {PRICE_OF_A_HOLD}"
-        remedy = hold_remedy(snapshots[written[node]])
+def save_held(pool: ConnectionPool, timeout_s: float, file: str, known: Sequence[str]) -> dict[str, Any]:
+    """Let each node save its data that the watcher of ``file`` has held, or that is ``known`` from a wait.
+
+    Other holds may be those of a ``recover``, which an operator can run meanwhile.
+    """
+    nodes = {*known, *(node for node, found in _read(file, {}).items() if found == Return.HELD)}
+    saved = {node: save(pool.node(parse_address(node)), timeout_s) for node in sorted(nodes)}
+    return {"held": [{"node": node, "cause": _cause(pool, node), **it} for node, it in saved.items() if it]}
+
+
+def _failure(pool: ConnectionPool, snapshot: Snapshot, node: str, found: Return) -> dict[str, Any]:
+    if found == Return.HELD:
+        text, remedy = f"It is held, so that no resync erases them. {PRICE_OF_A_HOLD}", hold_remedy(snapshot)
     else:
-        text, remedy = "It could not be held", hold_before_demotion(snapshots[written[node]], [parse_address(node)])
-    rows = [{"node": it, "cause": _cause(pool, it), **save(pool.node(parse_address(it)), timeout_s)} for it in held]
-    failure = {"failed": True, "settled": False, "error": "node_held", "msg": f"{_cause(pool, node)}. {text}."}
-    return {**failure, "remedy": remedy, "held": rows}
+        text, remedy = "It could not be held", hold_before_demotion(snapshot, [parse_address(node)])
+    message = f"{_cause(pool, node)}. {text}."
+    return {"failed": True, "settled": False, "error": "node_held", "msg": message, "remedy": remedy}
 
 
 def _cause(pool: ConnectionPool, node: str) -> str:

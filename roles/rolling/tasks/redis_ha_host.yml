@@ -126,7 +126,16 @@
       vars:
         __rolling_action: put_back
 
-    # If a node is held for its writes as a second master, this copies its data, and the next task ends the hold.
+    # A node that took a write as a second master is held. The next task copies its file, and the third ends the hold.
+    - name: Let any held node save its data
+      redis_ha.sentinel.rolling_steps:
+        steps: [save_held]
+      throttle: 1
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+      become: false
+      ignore_errors: true
+      ignore_unreachable: true
+
     - name: Ask the host about any server that has not come back
       redis_ha.sentinel.rolling_steps:
         steps: [explain]

@@ -48,6 +48,7 @@ WRITE_FIRST = """
     {restart}
     timeout 20 sh -c "until {cli} -e set first 1; do sleep 0.1; done"
     {cli} config set bind 0.0.0.0
+    {then}
   become: true
 """
 INSTALL = f"""
@@ -146,9 +147,9 @@ def test_own_tasks_find_a_read_only_file_untouched(workspace):
         assert site.processes()["redis-a", 6379].starts == 1
 
 
-def write_first(site: Site, restart: str = "systemctl restart redis-server", cli: str = "redis-cli"):
+def write_first(site: Site, restart: str = "systemctl restart redis-server", cli: str = "redis-cli", then: str = ""):
     """Maintain redis-b with tasks that let its node take a write as a master before the watcher can reach it."""
-    tasks = WRITE_FIRST.format(file=site.layout.nodes[0].config_file, restart=restart, cli=cli)
+    tasks = WRITE_FIRST.format(file=site.layout.nodes[0].config_file, restart=restart, cli=cli, then=then)
     (site.project / "first.yml").write_text(tasks)
     run = maintain_first_host(site, str(site.project / "first.yml"), rolling_hosts="redis-b")
     assert (run.succeeded, "took writes that the master lacks" in run.message) == (False, True), run.stdout
@@ -177,9 +178,13 @@ def test_write_that_came_first_is_kept_in_a_file_and_no_hold_is_left(workspace):
         assert (resumed.succeeded, copy in resumed.stdout) == (True, True), resumed.stdout
 
 
-def test_write_that_came_first_is_copied_out_of_a_container(workspace):
+def test_write_that_came_first_is_copied_out_of_a_container_also_if_the_users_task_fails(workspace):
+    cli = "docker exec node redis-cli"
+    fail = f"timeout 20 sh -c 'until {cli} role | grep slave; do sleep 0.1; done'; false"
     with ContainerSite(workspace, DOCKER, node_config=["bind 0.0.0.0"]) as site:
-        copy = kept_without_a_hold(site, write_first(site, "docker restart node", "docker exec node redis-cli"))
+        run = write_first(site, "docker restart node", cli, fail)
+        assert run.message.startswith("Stopped at redis-b, during the maintenance itself"), run.message
+        copy = kept_without_a_hold(site, run)
         assert site.b.run(f"grep -c first {copy}") == "1"
 
 

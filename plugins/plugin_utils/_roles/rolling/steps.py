@@ -80,6 +80,10 @@ class Steps(Turn):
         """Return the state with the result of a switchover whose drain is still running."""
         return switchovers.with_shown_move(self, row)
 
+    def save_held(self) -> None:
+        """Let the nodes save their data that are held for their writes."""
+        stop.save_held(self)
+
     def record_stop(self) -> dict[str, Any]:
         """Write to the state file where the run has stopped, and return the role's result."""
         return stop.record_stop(self)

@@ -42,6 +42,15 @@ STAGES = {
 """Stage at which the maintenance of a host can stop -> how the message names it."""
 
 
+def save_held(turn: Turn) -> None:
+    """Let the nodes save their data that are held for their writes. The run may have stopped before it could wait."""
+    progress = turn.progress
+    if progress.watcher and progress.down_since_s:
+        known = progress.doubts.get("second_masters", [])
+        asked = {**turn.role_options("timeout"), "_holds": {"file": progress.watcher["file"], "known": known}}
+        progress.held = tuple(parse(held.Held, it) for it in turn.run_module("wait_for_servers", asked).get("held", ()))
+
+
 def record_stop(turn: Turn) -> dict[str, Any]:
     """Write to the state file where the run has stopped, and return the role's result.
 
@@ -76,12 +85,16 @@ def _end_holds(turn: Turn) -> None:
     progress = turn.progress
     nodes = held.with_copies(progress.held, [it for why in turn.whys for it in why.held])
     if run_ids := {it.node: it.run_id for it in nodes if it.copy}:
-        ended = turn.run_module("wait_for_servers", {**turn.role_options("rewrite_config"), "_release": run_ids})
+        asked = {**turn.role_options("rewrite_config"), "_holds": {"run_ids": run_ids}}
+        ended = turn.run_module("wait_for_servers", asked)
         faults = ended.get("faults") or dict.fromkeys(run_ids, parse(TaskResult, ended).reason)
         nodes = [replace(it, fault=faults.get(it.node, it.fault)) for it in nodes]
     is_outdated = progress.failure.startswith(tuple(it.cause for it in nodes))
-    progress.failure = " ".join([progress.failure] * (not is_outdated) + [held.message(nodes)])
-    progress.doubts = {**progress.doubts, "dumps": [it.copy for it in nodes if it.copy]}
+    earlier = "" if is_outdated else f"{progress.failure.strip().rstrip('.')}. "
+    progress.failure = earlier + held.message(nodes)
+    second_masters = sorted({*progress.doubts.get("second_masters", ()), *(it.node for it in nodes)})
+    dumps = [it.copy for it in nodes if it.copy]
+    progress.doubts = {**progress.doubts, "second_masters": second_masters, "dumps": dumps}
 
 
 def _cause(turn: Turn) -> str:

@@ -19,7 +19,6 @@ from ..._records.task import TaskResult
 from . import watch
 from .aof import Files, timeout_message, unfinished_files, waiting_line
 from .batch import plan_takedown
-from .held import Held
 from .plan import failed_checks
 from .takedown import replaced_sentinels
 from .turn import Turn
@@ -103,7 +102,6 @@ def _wait(turn: Turn, timeout_s: float, stall_timeout_s: float) -> Result:
     awaited = {"expected": turn.plan.expected, "demote": True, "_watch": dict(turn.progress.watcher)}
     wait = turn.run_module("wait_for_servers", {**limits, **awaited})
     turn.progress.doubts = {**turn.progress.doubts, **watch.doubts(wait)}
-    turn.progress.held = tuple(parse(Held, it) for it in wait.get("held", ()))
     return wait
 
 

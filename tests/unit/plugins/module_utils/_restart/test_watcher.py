@@ -186,7 +186,7 @@ def test_worst_return_counts_and_a_held_node_fails_the_wait(lines, found, tmp_pa
     monkeypatch.setattr(main, "DECISION_S", 0)
     monkeypatch.setattr(main, "take_snapshots", lambda *_arguments: seen)
     pool = ScriptedFleet([], {})
-    result = main.end_watch(pool, seen, True, 60, True, {NAME: [str(R)]}, str(file))
+    result = main.end_watch(pool, seen, True, True, {NAME: [str(R)]}, str(file))
     assert (result["returns"], result.get("error")) == ({str(R): found}, "node_held" if found == Return.HELD else None)
     assert file.exists() == (found == Return.HELD), "deleting it ends the watcher"
 

@@ -15,11 +15,12 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._host import dum
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ReplyError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.hold import PLACEHOLDER_AUTH, Hold
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._restart import holds
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._restart.main import save_held
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.held import Held, question
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.turn import StopError
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window
-from unit.builders import R, master_node, replica_node
+from unit.builders import OM, R, master_node, replica_node
 from unit.plugins.plugin_utils._roles.test_rolling import Visit, at
 from unit.plugins.plugin_utils._roles.test_rolling_why import ADDRESS, LOOK, why
 from unit.scripted import ScriptedFleet
@@ -40,6 +41,23 @@ def node_with(refused="", **settings):
     return ScriptedFleet([], {R: answer})
 
 
+@pytest.fixture
+def held_node(monkeypatch):
+    view = replace(replica_node(R), config={"masteruser": Hold("", 100).marker})
+    monkeypatch.setattr(holds, "ask_node_and_settings", lambda client: view if client.address == R else master_node())
+
+
+@pytest.mark.usefixtures("held_node")
+@pytest.mark.parametrize(
+    ("found", "known", "saves"), [("held", [], True), ("replica", [R], True), ("replica", [OM], False)]
+)
+def test_only_a_node_that_this_run_has_held_saves(found, known, saves, tmp_path):
+    (tmp_path / "watcher").write_text(f"{R} 0123456789 {found}\n")
+    result = save_held(node_with(), 5, str(tmp_path / "watcher"), list(map(str, known)))
+    assert [(it["node"], it["file"]) for it in result["held"]] == [(str(R), SAVED["file"])] * saves
+
+
+@pytest.mark.usefixtures("held_node")
 def test_node_saves_unless_it_may_not():
     assert holds.save(node_with().node(R), 5) == SAVED
     assert holds.save(node_with("SAVE").node(R), 5).keys() == {"fault"}
@@ -110,15 +128,20 @@ def test_host_is_asked_only_for_its_own_nodes_that_have_saved():
         ([], None, "could not be kept in a file: its host could not be asked. So it stays held."),
     ],
 )
-def test_stop_releases_only_a_node_whose_data_are_copied_and_says_where_they_are(answered, release, said):
+@pytest.mark.parametrize("is_early", [False, True], ids=["in the wait", "in the user's tasks"])
+def test_stop_releases_only_a_copied_node_and_says_where_its_data_are(answered, release, said, is_early):
     held = [{"node": ADDRESS, "cause": HELD.cause, **SAVED}]
     wait = {"failed": True, "settled": False, "msg": "It took writes. It is held.", "returns": {ADDRESS: "held"}}
-    visit = Visit(at(["redis-1"], wait_for_servers=[{**wait, "held": held}, release]), ("check", "drain"))
-    visit.steps.whys = [replace(why(""), held=tuple(answered))]
+    results = [{"settled": False, "watcher_file": "file"}, *[wait] * (not is_early), {"held": held}, release]
+    visit = Visit(at(["redis-1"], wait_for_servers=results), ("check", "drain", "watch"))
+    visit.steps.note_hosts((), {"redis-1": {"maintenance": "broken" * is_early}})
     with pytest.raises(StopError):
         visit.run("verify")
+    visit.steps.save_held()
+    assert visit.arguments["wait_for_servers"]["_holds"] == {"file": "file", "known": [ADDRESS] * (not is_early)}
+    visit.steps.whys = [replace(why(""), held=tuple(answered))]
     stopped = visit.steps.record_stop()
-    assert f"for its servers: It took writes. Its data {said}" in stopped["msg"]
-    assert visit.arguments["wait_for_servers"].get("_release") == (release and {ADDRESS: HELD.run_id})
+    assert f"{'redis-1: broken.' if is_early else 'for its servers:'} It took writes. Its data {said}" in stopped["msg"]
+    assert visit.arguments["wait_for_servers"]["_holds"].get("run_ids") == (release and {ADDRESS: HELD.run_id})
     headline = judge(read_window({"role": "rolling", "state": stopped["state"]})).headline
     assert (f"start a server on {COPIED.copy}" in headline) == bool(release)
