@@ -133,6 +133,7 @@
       throttle: 1
       delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
+      register: __rolling_saved
       ignore_errors: true
       ignore_unreachable: true
 

@@ -281,7 +281,8 @@ def look_at(error: LinkError, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]
     monkeypatch.setattr(ConnectionPool, "gather", lambda _pool, keys, _ask: dict.fromkeys(keys, error))
     pool = ConnectionPool(ConnectionOptions((L0,)))
     try:
-        module: Any = SimpleNamespace(params={"expected": {}, "max_lag_bytes": 0, "_watch": {}})
+        options = {"expected": {}, "max_lag_bytes": 0, "rewrite_config": True, "timeout": 60}
+        module: Any = SimpleNamespace(params={**options, "_watch": {}, "_holds": {}})
         return wait_for_servers.poll(module, pool)
     finally:
         pool.close()
