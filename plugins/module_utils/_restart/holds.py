@@ -11,6 +11,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Mapping
+from contextlib import suppress
 from typing import Any
 
 from .._client.config_file import rewrite_config
@@ -28,11 +29,11 @@ from .._state.saving import is_broken_by_rewrite
 def save(client: Client, timeout_s: float) -> dict[str, Any]:
     """Let a held node write its dump file. Return what finds that file on its host, or the ``fault``.
 
-    Return nothing if the node is not held.
+    Return nothing unless the node shows a hold. One that does not answer may never have had one.
     """
+    if not _shows_hold(client):
+        return {}
     try:
-        if not is_held(ask_node_and_settings(client)):
-            return {}
         settings = client.query_many([("CONFIG", "GET", it) for it in ("dir", "dbfilename", "rdb-del-sync-files")])
         folder, name, is_deleted = ("".join(it[1:]) for it in settings)
         if is_deleted == "yes":
@@ -44,6 +45,12 @@ def save(client: Client, timeout_s: float) -> dict[str, Any]:
         return {"fault": error.message}
     found = {"pid": info["process_id"], "saved_s": int(info["rdb_last_save_time"])}
     return {"run_id": info["run_id"], "file": f"{folder}/{name}", **found}
+
+
+def _shows_hold(client: Client) -> bool:
+    with suppress(ServerError):
+        return is_held(ask_node_and_settings(client))
+    return False
 
 
 def end_holds(pool: ConnectionPool, rewrite: bool, run_ids: Mapping[str, str]) -> dict[str, Any]:

@@ -126,7 +126,7 @@
       vars:
         __rolling_action: put_back
 
-    # A node that took a write as a second master is held. The next task copies its file, and the third ends the hold.
+    # A node that took a write as a second master is held. It saves here, "explain" copies its file, and "stop" ends the hold.
     - name: Let any held node save its data
       redis_ha.sentinel.rolling_steps:
         steps: [save_held]

@@ -57,6 +57,10 @@ def test_only_a_node_that_this_run_has_held_saves(found, known, saves, tmp_path)
     assert [(it["node"], it["file"]) for it in result["held"]] == [(str(R), SAVED["file"])] * saves
 
 
+def test_second_master_that_does_not_answer_is_not_called_held():
+    assert save_held(ScriptedFleet([], {}), 5, "", [str(R)]) == {"held": []}
+
+
 @pytest.mark.usefixtures("held_node")
 def test_node_saves_unless_it_may_not():
     assert holds.save(node_with().node(R), 5) == SAVED
