@@ -54,8 +54,11 @@ def save_held(turn: Turn) -> None:
 def record_stop(turn: Turn) -> dict[str, Any]:
     """Write to the state file where the run has stopped, and return the role's result.
 
-    It has no stage and no message if the failure was not that of a step.
+    It has no stage and no message if the failure was not that of a step, unless a node is held.
     """
+    if turn.progress.held and not turn.progress.stage:
+        # Only the message says where that node's writes are.
+        turn.note_failure("maintenance", "A task has failed, as shown above")
     stage, message = turn.progress.stage, ""
     try:
         record = turn.with_dependents(turn.record)

@@ -149,3 +149,12 @@ def test_stop_releases_only_a_copied_node_and_says_where_its_data_are(answered, 
     assert visit.arguments["wait_for_servers"]["_holds"].get("run_ids") == (release and {ADDRESS: HELD.run_id})
     headline = judge(read_window({"role": "rolling", "state": stopped["state"]})).headline
     assert (f"start a server on {COPIED.copy}" in headline) == bool(release)
+
+
+def test_stop_outside_the_steps_names_the_copy_too():
+    held = {"held": [{"node": ADDRESS, "cause": HELD.cause, **SAVED}]}
+    results = [{"settled": False, "watcher_file": "file"}, held, {"faults": {ADDRESS: ""}}]
+    visit = Visit(at(["redis-1"], wait_for_servers=results), ("check", "drain", "watch"))
+    visit.steps.save_held()
+    visit.steps.whys = [replace(why(""), held=(COPIED,))]
+    assert f"as shown above. It took writes. Its data are kept in {COPIED.copy}" in visit.steps.record_stop()["msg"]
