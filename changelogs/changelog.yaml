@@ -901,3 +901,189 @@ releases:
     fragments:
       - 2.0.0.yml
     release_date: '2027-01-05'
+  3.0.0:
+    changes:
+      breaking_changes:
+        - A switchover is refused if Sentinel knows the master by a host name that
+          the master does not announce. Send the printed ``CONFIG SET replica-announce-ip``,
+          or waive ``announced_name``.
+        - A switchover is refused if a client has subscribed to keyspace events that
+          the replica would not send, or is calling a command that the replica has
+          renamed or lacks. Give the replica the same setting, or waive ``takeover_settings``.
+          To see this, the collection's ACL user on the nodes needs ``+command|info
+          +pubsub|channels``.
+        - Promoting a replica needs ``accept_loss`` if its own copy of the data exceeds
+          its ``maxmemory``, or with ``noeviction`` the waiver ``takeover_settings``.
+          Raise its limit instead. A full cache still moves.
+        - failover, drain and move_back roles - if a master moves, they log in with
+          ``become`` to those hosts of the play that have its nodes. If they cannot,
+          they warn and go on. A value from ``CONFIG SET`` is no longer saved in a
+          ``redis.conf`` that has changed since its node started, or that has ``include``.
+          Put such values into the file.
+        - health_check, status - the new check ``sentinel_commands`` warns of a node
+          that has disabled ``SLAVEOF``, because Sentinel cannot promote it. With
+          ``fail_on=warning``, enable that command first.
+        - replace_host - it is refused if the old host has the only node that saves
+          the data. Let the new node save, or waive ``persistence``.
+        - rolling - ``restart`` refuses a container whose unit might delete or replace
+          it and cannot be restarted instead, as with a supervisor. Name a task file
+          of your own in ``rolling_maintenance_tasks``.
+        - rolling - ``upgrade`` first refreshes the lists of packages on all hosts,
+          and leaves alone a host that is up to date. Such a host is in ``rolling_result.skipped``
+          instead of ``done``, and runs no ``rolling_after_tasks``. If your play counts
+          on the restart, use ``restart``.
+        - rolling - a replica that can no longer take over also stops a run in which
+          the master does not move, unless another replica stays eligible. If you
+          mean that, add ``fit_replicas`` to ``waivers``.
+        - rolling - a run fails if a master has restarted during the turn of another
+          host. If your task file for a new image runs ``docker compose up`` for containers
+          on one machine, name the host's services, and add ``--no-deps``.
+        - rolling - a run stops at the first host whose servers have lost a command
+          that Sentinel or the clients use, a user that is logged in, a Unix socket
+          in use, a writable ``redis.conf``, or their ``replica-priority``. So it
+          does if a node's new ``min-replicas-to-write`` could not be met after a
+          failover, or if a Sentinel has lost a user or a user's password, a script,
+          or a quorum and timeouts with which it can fail over. If you mean such a
+          change, add the waiver that the message names. ``sentinel_acl`` is a new
+          one.
+        - rolling - a run whose lock no node accepts is refused with ``lock_failed``.
+          Allow ``CLIENT SETNAME`` on the nodes.
+        - rolling - a task file with a ``notify`` is refused unless a task includes
+          a role, because no other handler can answer it. Put the task and its handler
+          into a role.
+        - rolling - if the collection's user has an ACL, add ``+command|info`` on
+          the nodes. Without it, a node that returns as a second master with an append-only
+          file is held even if its clients have only read from it.
+        - rolling, drill - the look at a host needs Python 3.6 or later there. With
+          ansible-core 2.16, a host with only Python 2.7 worked too. Install Python
+          3 on such a host, and name it in ``ansible_python_interpreter``.
+        - rolling, status - if the collection's user has an ACL, add ``+command``
+          on the nodes, and ``+acl|list`` on the Sentinels. Without them, a lost command
+          or a Sentinel's lost user goes unnoticed.
+      bugfixes:
+        - A user who may touch no key or channel, and is connected from no other host,
+          may have another login on the replica, as monitoring agents do. That is
+          now only a warning.
+        - Advice that follows an ``address_map`` to fill in begins a new line.
+        - If only the master has ``maxmemory``, the remedy gives the replicas that
+          limit, and no longer removes the master's.
+        - The post-check no longer calls a waiver unused that only the pre-check needs.
+        - The start command that the remedy gives for the official Redis 8 image keeps
+          umask 077. If you have followed the earlier remedy, add the umask, because
+          a rewrite has made ``redis.conf`` readable by all.
+        - The waiver ``persistence`` also allows a switchover if only the master saves
+          its data.
+        - failover, drain - a master that follows itself is restored without a failover,
+          and a Sentinel that also lists it as a replica is reset. If it has restarted
+          with less data than a replica, it is no longer promoted, which erased the
+          replicas' data.
+        - failover, drain - a run that made a demoted master the master again, seconds
+          before Sentinel's own failover, lost the writes until that failover. The
+          run now resets Sentinel's timers first. A ``client-reconfig-script`` then
+          sees two changes of the master.
+        - failover, drain - if a client that connects for each write keeps reaching
+          the old master, the run warns that writes are still refused. It used to
+          report an end of those refusals that it had not seen.
+        - move_back - with nothing to move, it draws no deprecation warning from ansible-core
+          2.22.
+        - rolling - ``restart`` no longer gets a container deleted whose unit runs
+          it through a script or with ``docker compose up``, and no longer leaves
+          a unit inactive that has adopted a Podman container. It restarts that unit.
+          If a unit may act on the container but cannot be restarted safely, as with
+          a supervisor, the plan refuses.
+        - rolling - ``upgrade`` notices a repository that dnf5 cannot read.
+        - rolling - a failed start shows the headline of a crash, and the cause in
+          Valkey's other log formats, in another time zone, beside bytes that are
+          no UTF-8, and in a ``logfile`` that an included file sets.
+        - rolling - a host is found at the address to which ``address_map`` leads,
+          unless that is loopback or shared.
+        - rolling - a new image in a drop-in of a Quadlet takes effect, and a Quadlet
+          that systemd cannot load is not stopped.
+        - rolling - a rerun right after Ctrl-C no longer puts an old copy of ``redis.conf``
+          over what its own earlier plays have edited.
+        - rolling - a resumed run takes its two lines out of a read-only ``redis.conf``
+          also if the node was down at its start.
+        - rolling - a run fails if Sentinel has promoted a node that then restarts,
+          also if the old master has died.
+        - rolling - a second master is no longer held for commands that only read,
+          and own tasks may promote and flush a replica to force a full resync.
+        - rolling - a second master that took a write no longer stays held, which
+          kept Sentinel's next failover from finishing. The run copies its data to
+          a file on its host, and lets it resync. With an ACL, this needs ``+save``
+          on the nodes.
+        - rolling - a unit that systemd has stopped together with a server is started
+          again, also by a resumed run.
+        - rolling - an ``upgrade`` that 1.8 has left with all servers of a host down
+          is resumed.
+        - rolling - an ``upgrade`` that the package manager rejects is refused before
+          any master moves.
+        - rolling - an unrelated container in a restart loop no longer gets the plan
+          refused, and an engine that does not answer is named.
+        - rolling - from Redis 7.0 on, a changed setting draws no warning about ``CONFIG
+          SET`` if no node has run that.
+        - rolling - lifting a cordon also removes its flag in ``cluster-migration-barrier``
+          from a rewritten ``redis.conf``.
+        - rolling - on a delegate, the lock holds without pipelining, over a slow
+          SSH, and with relative paths for TLS. A run whose lock has lapsed takes
+          it again, and checks the host again, before it takes the host down.
+        - rolling - the failback no longer asks for the extra variables of your maintenance
+          tasks.
+        - rolling - the lock of a killed run ends even if nobody reaps its process,
+          as in a container.
+        - rolling - the plan of a ``reboot`` names the other Redis servers of a host,
+          a node that was started in an SSH session, and a Podman container that nothing
+          starts. It no longer warns of a Quadlet with ``WantedBy=default.target``.
+        - rolling - the run waits for a container that is created again later. It
+          stops early, and says why, if a container returns at another address, or
+          after three starts that did not last.
+        - rolling - the summary names every server that has restarted during the turn
+          of another host.
+        - rolling - the watcher no longer crashes a Redis 6.2 that loads a stream
+          from its append-only file.
+        - rolling - the watcher tries a node that refuses its login only once a second,
+          and lifts its pause from a master that has not restarted.
+        - wait_for_servers - it gives up on a node that has started three times without
+          becoming ready. Each load counted as progress.
+      minor_changes:
+        - The controller may run Python 3.15, with ansible-core 2.22. ``make demo``
+          and ``make test`` now need Python 3.15.
+        - examples - ``patch.yml`` uses the rolling ``upgrade``, and then reboots
+          the hosts that need it.
+        - failover, drain and move_back roles - in a play on the nodes' hosts, they
+          keep the pending edits, owner and mode of each ``redis.conf`` across a switchover.
+        - history - the line of a run that has failed also has ``stopped_at``, ``stage``,
+          ``cause`` and ``resume``. A rolling maintenance that Ansible cuts short
+          now gets such a line too.
+        - rolling - a resumed run repeats a finished host if the variables, templates
+          or roles of your tasks have changed. A resumed ``restart`` or ``reboot``
+          does so if a server's unit has changed.
+        - rolling - if a container has got another image, the summary names both.
+        - rolling - with the waiver ``quorum``, a host may go down although too few
+          Sentinels are left to fail over.
+      release_summary: A rolling maintenance stops at the first host that has lost
+        something that the deployment uses, and leaves alone a host that is up to
+        date. The roles keep pending edits of ``redis.conf`` in your own plays too.
+        Some runs that did harm are now refused. ``docs/guides/upgrade.md`` has what
+        most users must know, and the porting guide below has every case.
+      removed_features:
+        - The roles no longer read ``tower_*`` variables. AWX, Tower and Automation
+          Platform all set ``awx_*`` too.
+      security_fixes:
+        - rolling - a failed start no longer shows a password that an engine has taken
+          for the name of an image, or the part after a ``$`` that Compose has taken
+          for a variable.
+        - rolling - a failed start no longer shows a password that systemd repeats
+          from a bad line of a unit, as it does for one with a ``%``. If a run has
+          shown such a line, change that password, and delete the run's reports.
+    fragments:
+      - after-each-host.yml
+      - asking-a-host.yml
+      - certain-harm.yml
+      - overdue-master.yml
+      - own-play-files.yml
+      - python-3-15.yml
+      - second-run.yml
+      - summary.yml
+      - tower.yml
+      - watcher-and-lock.yml
+    release_date: '2027-01-08'
