@@ -34,6 +34,13 @@ def is_deferred(failed: Result) -> bool:
     return bool(failed.get("msg") == DEFERRED)
 
 
+def without_deprecated(result: Any) -> Any:
+    """Return a result without the key of an empty loop at which ansible-core 2.22 warns whenever its value is read."""
+    if isinstance(result, Mapping) and "skipped_reason" in result:
+        return {key: result[key] for key in result if key != "skipped_reason"}
+    return result
+
+
 def unless_skipped(result: Any) -> Result:
     """Return a task's registered result, or an empty dictionary if the task was skipped or never ran."""
     return result if isinstance(result, Mapping) and not result.get("skipped") else {}

@@ -17,7 +17,7 @@ from typing import Any
 
 from ...module_utils._model.abridged import abridged
 from .._common.host_match import host_part
-from .._common.results import Result, server_ids
+from .._common.results import Result, server_ids, without_deprecated
 from .._common.variables import CHECK_ROLES, JOINED_OPTIONS, ROLE_RESULTS
 from .window import failure_of
 
@@ -360,7 +360,8 @@ def results(batch: Result, variables: Result) -> dict[str, Any]:
     """
     role = batch["role"]
     prefixes = (role,) if role in CHECK_ROLES else (role, *CHECK_ROLES, "report")
-    return {name: variables[name] for name in sorted(ROLE_RESULTS) if name in variables and name.startswith(prefixes)}
+    names = (name for name in sorted(ROLE_RESULTS) if name in variables and name.startswith(prefixes))
+    return {name: without_deprecated(variables[name]) for name in names}
 
 
 def failure(hostvars: HostVars, batch: Result, host: str, alive: Sequence[str]) -> dict[str, Any]:

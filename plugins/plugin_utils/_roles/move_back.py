@@ -12,7 +12,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from .._common.host_match import LookUp, as_listed, host_part, no_dns, resolved_hosts
-from .._common.results import Result
+from .._common.results import Result, without_deprecated
 from .._common.spelling import misspelt_host
 from .._records.health import MasterView
 from .._records.move import with_failback_waivers
@@ -82,8 +82,7 @@ def with_failures_marked(drains: Result) -> dict[str, Any]:
     """Return the loop result of the drains as it would be without the task's ``failed_when``."""
     results = [{**it, "failed": True} if it.get("error") else it for it in drains.get("results", ())]
     failed = {"failed": True, "msg": "One or more items failed", "results": results}
-    # An empty loop has this key, and ansible-core 2.22 warns whenever its value is read.
-    own = {key: drains[key] for key in drains if key != "skipped_reason"}
+    own = dict(without_deprecated(drains))
     return own | failed if any(it.get("error") for it in results) else own
 
 

@@ -278,6 +278,12 @@ def test_failback_role_applies_module_defaults_or_warns_about_them(own, defaults
     assert (ended.moves, ended.status, said in ended.text) == (moves, 0 if moves else 2, True)
 
 
+def test_failback_with_nothing_to_move_draws_no_deprecation_warning(own):
+    back = {"move_back_targets": {"mymaster": own.east.master().address}}
+    ended = own.run(play(role_task("move_back"), show("CHANGED", "move_back_result is changed"), vars=back))
+    assert (ended.status, ended.shown("CHANGED"), "DEPRECATION" in ended.text) == (0, ["False"] * 2, False), ended.text
+
+
 def failover_with_defaults(defaults, hosts="east1", **keywords):
     return play(
         role_task("failover"), hosts=hosts, module_defaults={"redis_ha.sentinel.failover": defaults}, **keywords
