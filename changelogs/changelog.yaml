@@ -917,9 +917,9 @@ releases:
           Raise its limit instead. A full cache still moves.
         - failover, drain and move_back roles - if a master moves, they log in with
           ``become`` to those hosts of the play that have its nodes. If they cannot,
-          they warn and go on. A value from ``CONFIG SET`` is no longer saved in a
-          ``redis.conf`` that has changed since its node started, or that has ``include``.
-          Put such values into the file.
+          they warn and go on. A value from ``CONFIG SET`` or ``ACL SETUSER`` is no
+          longer saved in a ``redis.conf`` that has been edited or rewritten since
+          its node started, or that has ``include``. Put such values into the file.
         - health_check, status - the new check ``sentinel_commands`` warns of a node
           that has disabled ``SLAVEOF``, because Sentinel cannot promote it. With
           ``fail_on=warning``, enable that command first.
