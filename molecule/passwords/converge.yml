@@ -253,7 +253,8 @@
     - name: Run the playbook, and let it say all that it can
       ansible.builtin.command:
         argv: ["{{ ansible_playbook_python | dirname }}/ansible-playbook", -vvv, redis_ha.sentinel.failover, -e, "@{{ results }}/{{ item.name }}.json"]
-      environment: "{{ item.environment }}"
+      # Newer versions of Ansible show a module's arguments only with this setting.
+      environment: "{{ item.environment | combine({'ANSIBLE_INJECT_INVOCATION': 'true'}) }}"
       register: said
       changed_when: true
       failed_when: said.rc != item.ends or said.stdout is not search(item.says)
@@ -289,7 +290,7 @@
         that:
           - telling.examined >= 6
           - telling.matched == 0
-          - printed is search('VALUE_SPECIFIED_IN_NO_LOG_PARAMETER')
+          - printed is search('sentinel_password\W+(VALUE_SPECIFIED_IN_NO_LOG_PARAMETER|REDACTED)')
           - node_password not in printed
           - sentinel_password not in printed
           - wrong not in printed
