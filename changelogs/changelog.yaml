@@ -973,6 +973,8 @@ releases:
           a rewrite has made ``redis.conf`` readable by all.
         - The waiver ``persistence`` also allows a switchover if only the master saves
           its data.
+        - With ansible-core 2.22, a module on the controller no longer crashes if
+          its Python cannot read the installed collection.
         - failover, drain - a master that follows itself is restored without a failover,
           and a Sentinel that also lists it as a replica is reset. If it has restarted
           with less data than a replica, it is no longer promoted, which erased the

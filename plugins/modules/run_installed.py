@@ -48,12 +48,14 @@ from ansible.module_utils.basic import AnsibleModule
 
 
 class _WithoutOptions(AnsibleModule):
-    """An ``AnsibleModule`` that never reads the task's options.
+    """An ``AnsibleModule`` that drops the task's options.
 
     The options belong to the module that this wrapper launches, and only that module knows which are secret.
     """
 
     def _load_params(self) -> None:
+        # Ansible's own code needs what this sets up.
+        super()._load_params()
         self.params: dict[str, object] = {}
 
 

@@ -9,6 +9,8 @@ import importlib.util
 import re
 from pathlib import Path
 
+import pytest
+
 from lab import Deployment
 from lab.checkout import CHECKOUT
 
@@ -19,6 +21,7 @@ exec {python} "$@"
 """
 
 
+@pytest.mark.ci
 def test_module_falls_back_to_normal_transfer_when_python_cannot_read_collection(workspace, tmp_path):
     python, log = tmp_path / "python", tmp_path / "log"
     python.write_text(PYTHON.format(python=workspace.python, log=log))
