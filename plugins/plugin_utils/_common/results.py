@@ -35,7 +35,7 @@ def is_deferred(failed: Result) -> bool:
 
 
 def without_deprecated(result: Any) -> Any:
-    """Return a result without the key of an empty loop at which ansible-core 2.22 warns whenever its value is read."""
+    """Return a result without ``skipped_reason``. An empty loop has that key, and ansible-core 2.22 warns if it is read."""
     if isinstance(result, Mapping) and "skipped_reason" in result:
         return {key: result[key] for key in result if key != "skipped_reason"}
     return result
