@@ -30,7 +30,8 @@ IN_PAIRS := $(MAKE) --jobs=2 --output-sync --keep-going --no-print-directory
 LINTERS := sanity lint artifact docs floor changelog licences types style
 CI_LINTERS := sanity-ci lint floor changelog licences
 STAGES := contract timed modules playbooks
-ALL := $(LINTERS) coverage $(STAGES) molecule
+# The scenarios mostly wait, so the linters and the unit tests run beside them. The other tests need both cores.
+BESIDE := $(IN_PAIRS) $(addprefix linter-,molecule $(LINTERS) coverage)
 RELEASE := python tests/tools/release.py "$(VERSION)" "$(REPOSITORY)" --issues="$(ISSUES)" --documentation="$(DOCUMENTATION)"
 # With UNIT=coverage, make test also measures the coverage of the unit tests.
 UNIT := unit
@@ -63,7 +64,8 @@ test-ci: setup
 
 .PHONY: test-all
 test-all: setup  ## Run every linter, test and scenario; two to three hours on two cores
-	@$(NOX) -s $(ALL)
+	@$(BESIDE)
+	@$(NOX) -s $(STAGES)
 
 .PHONY: linters
 linters: setup  ## Run all linters, or those in ARGS="sanity docs"
@@ -109,9 +111,10 @@ clients: setup  ## Measure what client libraries see of a move; CLIENTS_ARGS goe
 	@python -m bench.clients $(CLIENTS_ARGS)
 
 .PHONY: release
-release: setup  ## Run every test, then commit, tag and build a release; VERSION=2.0.0 REPOSITORY=https://...
+release: setup  ## Run every test, then commit, tag and build a release; VERSION=3.0.0 REPOSITORY=https://...
 	@$(RELEASE) --check
-	@$(NOX) -s $(ALL)
+	@$(BESIDE)
+	@$(NOX) -s $(STAGES)
 	@$(RELEASE)
 
 .PHONY: run

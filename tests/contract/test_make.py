@@ -185,16 +185,23 @@ def test_make_test_all_runs_every_linter_stage_and_scenario(typed: Mapping[str, 
     assert sorted(sessions_in(typed["make test-all"])) == sorted([*LINTERS, "coverage", *STAGES, "molecule"])
 
 
-@pytest.mark.parametrize(("failing", "calls"), [("nothing", 3), ("*--check", 1), ("*nox*", 2)])
-def test_make_release_releases_only_after_its_arguments_and_all_tests_have_passed(failing, calls, typed, tmp_path):
+@pytest.mark.parametrize("failing", ["nothing", "*--check", "*molecule", "*playbooks"])
+def test_make_release_releases_only_after_its_arguments_and_all_tests_have_passed(failing, typed, tmp_path):
     programs = dict(call_recording_scripts(tmp_path / "calls", "python"))
     programs[".cache/venv/bin/python"] += f'\ncase "$*" in {failing}) exit 1; esac'
     checkout = checkout_for_make(tmp_path, programs)
-    subprocess.run(["make", "release", "VERSION=2.0.0"], cwd=checkout, env=environment_of_make(), check=calls == 3)
+    ran = subprocess.run(["make", "release", "VERSION=2.0.0"], cwd=checkout, env=environment_of_make(), check=False)
     release = ["python", "tests/tools/release.py", "2.0.0", "", "--issues=", "--documentation="]
-    assert (
-        recorded_calls(tmp_path / "calls")[1:] == [[*release, "--check"], typed["make test-all"][-1], release][:calls]
-    )
+    _setup, *beside, stages = typed["make test-all"]
+    after = {
+        "nothing": [*beside, stages, release],
+        "*--check": [],
+        "*molecule": beside,
+        "*playbooks": [*beside, stages],
+    }
+    _setup, check, *calls = recorded_calls(tmp_path / "calls")
+    assert (check, sorted(calls)) == ([*release, "--check"], sorted(after[failing]))
+    assert (ran.returncode == 0, calls[-1:] == [release]) == (failing == "nothing",) * 2
 
 
 @pytest.mark.parametrize("failing", ["timed-smoke", "timed-ci", "modules-ci", "sanity"])
