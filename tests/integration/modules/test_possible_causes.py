@@ -102,7 +102,8 @@ def test_full_resync_of_an_old_master_that_ended_ahead_gets_no_backlog_advice() 
 
         def get_ahead(_run: object) -> None:
             # Like a ping, a message moves the offset and is no write. The replica must not come back for it.
-            old.command("ACL", "SETUSER", "default", "-psync", "-sync")
+            # Its login fails, because a refused PSYNC would make it forget its offset.
+            new.command("CONFIG", "SET", "masterauth", "wrong")
             old.command("CLIENT", "KILL", "TYPE", "replica")
             old.command("PUBLISH", "channel", "text")
 
@@ -110,6 +111,7 @@ def test_full_resync_of_an_old_master_that_ended_ahead_gets_no_backlog_advice() 
             {"demote": get_ahead}, {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
         )
         assert deployment.master() is new, result
+        new.command("CONFIG", "SET", "masterauth", "")
         checks = ask(deployment, "health_check", phase="after", baseline=baseline)["checks"]
     (note,) = (it for it in result["notes"] if "needed a full resync" in it)
     (remedy,) = (it["remedy"] for it in checks if it["name"] == "resynchronised")
