@@ -107,7 +107,7 @@ CONTRACT = Pytest(["tests/contract"], variables=_IN_AMPLE_MEMORY)
 INTEGRATION = Pytest(["tests/integration"], processes=6, variables=_IN_AMPLE_MEMORY)
 # Ansible keeps a core busy, which upsets the tests that depend on the servers' timers. So each kind gets a stage.
 MODULES = INTEGRATION.only("not playbook")
-PLAYBOOKS = replace(INTEGRATION.only("playbook"), processes=4)
+PLAYBOOKS = replace(INTEGRATION.only("playbook"), processes=3)
 # One at a time: the module promotes a replica itself only if it is not held up for a twentieth of a second.
 TIMED = Pytest(["tests/integration"], "not nightly and timed", processes=0, variables=_IN_MEMORY)
 
