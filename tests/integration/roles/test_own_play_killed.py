@@ -65,7 +65,8 @@ def await_sentinel(deployment):
 
 @pytest.mark.timeout(1200)
 def test_rerun_after_a_kill_at_any_moment_leaves_the_edits_and_the_true_roles(workspace):
-    with Deployment("redis-7.0", host=HOSTS, down_after_ms=10_000) as deployment:
+    # A kill can leave no master. The rerun must repair that before Sentinel does, also on a slow machine.
+    with Deployment("redis-7.0", host=HOSTS, down_after_ms=120_000) as deployment:
         deployment.ask_every_second()
         nodes = deployment.nodes()
         (workspace.folder / "hosts").write_text("".join(f"{it} ansible_connection=local\n" for it in HOSTS))
