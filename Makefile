@@ -63,7 +63,7 @@ test-ci: setup
 	@$(NOX) -s $(STAGES:=-ci); tests=$$?; $(IN_PAIRS) $(CI_LINTERS:%=linter-%) && exit $$tests
 
 .PHONY: test-all
-test-all: setup  ## Run every linter, test and scenario; two to three hours on two cores
+test-all: setup  ## Run every linter, test and scenario; about three hours on two cores
 	@$(BESIDE)
 	@$(NOX) -s $(STAGES)
 
