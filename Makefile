@@ -30,7 +30,7 @@ IN_PAIRS := $(MAKE) --jobs=2 --output-sync --keep-going --no-print-directory
 LINTERS := sanity lint artifact docs floor changelog licences types style
 CI_LINTERS := sanity-ci lint floor changelog licences
 STAGES := contract timed modules playbooks
-# The scenarios mostly wait, so the linters and the unit tests run beside them. The other tests need both cores.
+# The scenarios often wait, so the linters and the unit tests run beside them. Such load would upset the other tests.
 BESIDE := $(IN_PAIRS) $(addprefix linter-,molecule $(LINTERS) coverage)
 RELEASE := python tests/tools/release.py "$(VERSION)" "$(REPOSITORY)" --issues="$(ISSUES)" --documentation="$(DOCUMENTATION)"
 # With UNIT=coverage, make test also measures the coverage of the unit tests.
