@@ -1,12 +1,23 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Action plugin of cordon: lets its options name hosts of the inventory."""
+"""Action plugin of cordon: lets its options name hosts of the inventory, and keeps the nodes' files."""
 
 from __future__ import annotations
 
+from typing import Any
+
 from ..plugin_utils._action.installed import PlainAction
+from ..plugin_utils._action.own_files import OwnFiles
 
 
 class ActionModule(PlainAction):
     """Runs the module cordon, which marks the nodes on some hosts to avoid their promotion, or removes that mark."""
+
+    def run_module(self, name: str, task_vars: dict[str, Any] | None) -> dict[str, Any]:
+        """Run the module. For the role in a user's own play, keep the files of the nodes that a dry run would change."""
+        if not (task_vars and (files := OwnFiles(self, task_vars)).is_in_own_play()):
+            return super().run_module(name, task_vars)
+        nodes = self.run_in_check_mode(name, task_vars).get("nodes") or ()
+        with files.around([it["address"] for it in nodes if it["changed"]]):
+            return super().run_module(name, task_vars)

@@ -44,15 +44,15 @@ class ActionModule(MoveOnceAction):
         asked = self._task.args
 
         def look() -> dict[str, Any]:
-            options = {**self._deployment_options, "phase": "before", "patience": 0}
-            return self._run_with_options(options, "redis_ha.sentinel.health_check", task_vars)
+            options = {**self.deployment_options, "phase": "before", "patience": 0}
+            return self.run_with_options(options, "redis_ha.sentinel.health_check", task_vars)
 
         def move(changes: Mapping[str, Any], only_plans: bool) -> dict[str, Any]:
             self._task.args = {
                 name: value for name, value in {**asked, **changes}.items() if value or name not in changes
             }
             if only_plans:
-                return self._run_in_check_mode(self.module_name, task_vars)
+                return self.run_in_check_mode(self.module_name, task_vars)
             return self.on_delegate(lambda: self._run_and_show(task_vars), task_vars)
 
         before = self._templar.template(task_vars[BEFORE])
@@ -62,7 +62,7 @@ class ActionModule(MoveOnceAction):
         """Return the master's name if a dry run would change its nodes; ``None`` if the role has seen the master down."""
         if is_down(parse(Health, self._templar.template(task_vars.get(BEFORE, {}))).snapshot):
             return None
-        plan = self._run_in_check_mode(self.module_name, task_vars)
+        plan = self.run_in_check_mode(self.module_name, task_vars)
         return [self._task.args["master_name"]] if plan.get("changed") else []
 
     def formatter(self) -> MoveFormatter:

@@ -17,6 +17,6 @@ class ActionModule(PlainAction):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Run health_check. Within the role precheck, also warn if only one of several delegates is usable."""
         result = super().run(tmp, task_vars)
-        if task_vars and task_vars.get("role_name") == "precheck" and "checks" in result and self._is_collection_task():
+        if task_vars and task_vars.get("role_name") == "precheck" and "checks" in result and self.is_collection_task():
             self.warn_if_no_fallback_delegate(task_vars)
         return quiet(result, self._display.verbosity)

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import json
 import time
@@ -16,10 +17,13 @@ from typing import Any
 from ansible import constants
 
 from ..module_utils._input.times import in_utc
+from ..plugin_utils._action.host_files import HostFiles
 from ..plugin_utils._action.upgrade import UpgradeAction
 from ..plugin_utils._common.files import replace_file
 from ..plugin_utils._common.results import Result
+from ..plugin_utils._records.health import Topology
 from ..plugin_utils._records.parser import parse, require_keys
+from ..plugin_utils._roles.pending_edits import NodeFile, failures
 from ..plugin_utils._roles.rolling.batch import Batch
 from ..plugin_utils._roles.rolling.restart import Restart
 from ..plugin_utils._roles.rolling.steps import Steps
@@ -53,6 +57,9 @@ class ActionModule(UpgradeAction):
         """Run the requested steps, or return the result that another host of the batch has got."""
         wanted, self._module_warnings_and_diff = list(self._task.args["steps"]), {}
         own_steps = {"look": self.look, "upgrade": self.upgrade, "restart": self.restart, "images": self.images}
+        own_steps |= {
+            it: functools.partial(self._reach_files, it) for it in ("look_at_files", "copy_files", "put_back_files")
+        }
         if on_own_host := own_steps.get(wanted[0]):
             return on_own_host()
         path = Path(constants.DEFAULT_LOCAL_TMP, f"redis_ha_batch_{self.start['began_s']}")
@@ -66,7 +73,7 @@ class ActionModule(UpgradeAction):
         if wanted == ["explain"]:
             return self.explain(progress.down_since_s, progress.held)
         # The output is about the whole batch, so it needs no host's name above it.
-        self._task = self._task.copy()
+        self._task = self._task.copy(exclude_tasks=True)
         self._task.run_once = True
         results = kept.get("results", {})
         if (key := " ".join(wanted)) not in results:
@@ -93,6 +100,7 @@ class ActionModule(UpgradeAction):
             self.store_state,
             self.terminal.show_lines,
             now=lambda: in_utc(time.time()),
+            files=self._files,
             restarts={host: it for host, it in restarts.items() if it.run_began_s == str(self.start["began_s"])},
             images={server: image for it in seen for server, image in it.items()},
             whys=[it for it in whys if it.run_began_s == str(self.start["began_s"])],
@@ -100,19 +108,41 @@ class ActionModule(UpgradeAction):
         lost = [host for host in hosts if host not in self.variables["ansible_play_batch"]]
         steps.note_hosts(lost, {host: self.mask(it.get(TASK_FAILURES) or {}) for host, it in hosts.items()})
         if wanted == ["save_held"]:
+            with contextlib.suppress(StopError):
+                # After a failure of Ansible's own, a copy may be left.
+                steps.run("put_back")
             steps.save_held()
             return {}
         if wanted == ["stop"]:
             return steps.record_stop()
         try:
-            if progress.calls:
-                steps.receive(self.value_of("__rolling_answers"))
             for step in wanted:
                 steps.run(step)
         except StopError as error:
-            steps.run("put_back")
-            return {"failed": True, "msg": str(error), **({"calls": list(progress.calls)} if progress.calls else {})}
-        return {"calls": list(progress.calls), "has_cleanup": steps.has_cleanup(), "is_late": bool(progress.late_s)}
+            with contextlib.suppress(StopError):
+                steps.run("put_back")
+            return {"failed": True, "msg": str(error)}
+        return {"is_late": bool(progress.late_s), **({"changed": True} if self._files.has_written else {})}
+
+    @functools.cached_property
+    def _files(self) -> HostFiles:
+        return HostFiles(self, self.variables)
+
+    def _reach_files(self, step: str) -> dict[str, Any]:
+        """Look at, copy or restore the ``files`` in the variable ``__rolling_files``, for the plan or the failback."""
+        asked = self.value_of("__rolling_files")
+        files = [parse(NodeFile, it) for it in asked["files"]]
+        if step == "put_back_files" or not files:
+            answers = self._files.run_script(dict.fromkeys(files, "put_back"))
+        else:
+            options = {"sentinels": asked["sentinels"], "_running": [it.address for it in files]}
+            running = parse(Topology, self._run_module("topology_info", options)).running
+            answers = self._files.look(files, running) if step == "look_at_files" else self._files.copy(files, running)
+        if step == "look_at_files":
+            return {"answers": json.loads(json.dumps(list(map(asdict, answers))))}
+        if failure := failures(answers):
+            return {"failed": True, "msg": f"Pending edits of configuration files may not have been kept on {failure}"}
+        return {"changed": self._files.has_written}
 
     def _record_move(self, row: Result) -> None:
         """Store the result of a switchover at once, because its drain may go on for a while, and be interrupted.
@@ -125,7 +155,11 @@ class ActionModule(UpgradeAction):
 
     def _run_module(self, name: str, arguments: Mapping[str, Any]) -> dict[str, Any]:
         """Run a module through its own action plugin, which chooses the delegate and shows the progress."""
-        arguments = {**self.connection_options, **arguments}
+        arguments = {
+            **self.connection_options,
+            **arguments,
+            **({"_salt": self._files.salt} if "_running" in arguments else {}),
+        }
         result = self.run_action(f"redis_ha.sentinel.{name}", arguments, before_move_is_shown=self._record_move)
         for key in filter(result.get, _FORWARDED_RESULT_KEYS):
             self._module_warnings_and_diff.setdefault(key, []).extend(

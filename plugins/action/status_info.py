@@ -46,7 +46,7 @@ class ActionModule(ModuleAction):
             selection = selection_in(task_vars or {})
             title = [f"The deployment of {abridged(selection.hosts)}:"] if selection and selection.rivals else []
             in_awx = _workflow_lines(result["masters"]) if "awx_job_id" in (task_vars or {}) else []
-            is_recovering = (task_vars or {}).get("role_name") == "recover" and self._is_collection_task()
+            is_recovering = (task_vars or {}).get("role_name") == "recover" and self.is_collection_task()
             lines = status_lines(result["masters"], self._display.verbosity > 0, is_recovering)
             Terminal(self._display, self._task, self._templar, task_vars or {}).show(
                 "\n".join([*title, *lines, *in_awx])

@@ -24,7 +24,7 @@ class ActionModule(PollingAction):
     gathered = ("second_masters",)
 
     def run_module(self, name: str, task_vars: dict[str, Any] | None) -> dict[str, Any]:
-        """Run the module. A watcher that is to be started learns by which lock it can tell that its run lives."""
+        """Run the module. A new watcher gets the name of the run's lock, so that it can end with the run."""
         if (watch := self._task.args.get("_watch")) and "file" not in watch:
             self._task.args["_watch"] = {**watch, "run": rolling_lock.run_name()}
         return super().run_module(name, task_vars)
@@ -35,5 +35,5 @@ class ActionModule(PollingAction):
         return min(interval_s, waited_s / 4) if self._task.args.get("_watch") else interval_s
 
     def is_end(self, seen: Mapping[str, Any], first: bool) -> bool:
-        """Starting the watcher of a rolling maintenance takes one run of the module."""
-        return "watcher_file" in seen or super().is_end(seen, first)
+        """Starting the watcher of a rolling maintenance takes one run of the module, and so does a SENTINEL SET."""
+        return "watcher_file" in seen or "_sentinel_set" in self._task.args or super().is_end(seen, first)

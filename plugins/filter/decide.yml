@@ -51,7 +51,6 @@ DOCUMENTATION:
         - rolling_give_back
         - rolling_hook
         - rolling_plan
-        - run_age
         - status
 
 EXAMPLES: |

@@ -16,7 +16,6 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ..module_utils._input.secrets import printable
 from ..plugin_utils._common.dns import look_up
 from ..plugin_utils._common.host_match import host_addresses
-from ..plugin_utils._common.play import run_age_s
 from ..plugin_utils._common.results import Result, is_deferred
 from ..plugin_utils._common.text import listed
 from ..plugin_utils._records.parser import parse, require_keys
@@ -70,7 +69,6 @@ DECISIONS: dict[str, Callable[..., dict[str, Any]]] = {
     "rolling_give_back": moves.give_back,
     "rolling_hook": stop.hook_failure,
     "rolling_plan": partial(plan.plan, look_up=look_up),
-    "run_age": lambda _nothing: {"seconds": run_age_s()},
     "status": status.artifact,
 }
 INPUT_KEYS: dict[str, Collection[str]] = {

@@ -37,13 +37,13 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-calls:
-  description: The calls of the script that keeps pending edits, which the role must make next.
-  returned: success
+answers:
+  description: What each host has shown about its servers' files.
+  returned: by the step C(look_at_files)
   type: list
   elements: dict
-has_cleanup:
-  description: Whether the run has to lift a cordon of these hosts, or to take a role out of a read-only file.
-  returned: success
+is_late:
+  description: Whether the wait for the servers has seen no progress, so that the hosts must be asked why.
+  returned: by the steps of a batch
   type: bool
 """

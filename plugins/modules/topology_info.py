@@ -41,6 +41,16 @@ options:
       - Internal to the role rolling, and may change in any release. Also reads what the servers at these addresses can do.
     type: list
     elements: str
+  _running:
+    description:
+      - Internal to the roles, and may change in any release. Also reads the values that the servers at these addresses
+        run. Secrets are hashed with O(_salt).
+    type: list
+    elements: str
+  _salt:
+    description:
+      - Internal to the roles, and may change in any release.
+    type: str
 seealso:
   - module: redis_ha.sentinel.health_check
   - module: redis_ha.sentinel.failover
@@ -461,6 +471,7 @@ remedy_commands:
   sample: ["ansible localhost -m redis_ha.sentinel.recover -a 'sentinels=192.0.2.11:26379 master_name=mymaster'"]
 """
 
+from collections.abc import Mapping
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -471,9 +482,11 @@ from ..module_utils._ansible.module import run_module, stop_on_signals
 from ..module_utils._client.abilities import read_abilities
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.rolling_lock import Claim, hold, renew
+from ..module_utils._client.running import read_running
 from ..module_utils._client.snapshots import take_snapshot, take_snapshots, watched_masters
 from ..module_utils._info.output import deployment_view, require_master
 from ..module_utils._model.identity import own_nodes
+from ..module_utils._model.snapshot import Snapshot
 
 
 def show(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
@@ -482,15 +495,13 @@ def show(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     if wanted:
         snapshot = take_snapshot(pool, wanted)
         require_master(snapshot)
-        return {"changed": False, "masters": {wanted: deployment_view(snapshot)}}
+        return _result(module, pool, {wanted: snapshot})
     claim = Claim(**module.params["_lock"]) if module.params["_lock"] else None
     if claim and claim.groups:
         renew(pool, claim, stop_on_signals())
         return {"changed": False, "masters": {}}
     snapshots = take_snapshots(pool, watched_masters(pool))
-    result = {"changed": False, "masters": {name: deployment_view(snapshot) for name, snapshot in snapshots.items()}}
-    if servers := module.params["_abilities"]:
-        result["_stock"] = read_abilities(pool, snapshots, servers)
+    result = _result(module, pool, snapshots)
     # If no node answers, the plan says why.
     if claim and any(node.role for snapshot in snapshots.values() for node in snapshot.nodes):
         groups = [[str(node.address) for node in own_nodes(it)] for it in snapshots.values()]
@@ -498,13 +509,20 @@ def show(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     return result
 
 
+def _result(module: AnsibleModule, pool: ConnectionPool, snapshots: Mapping[str, Snapshot]) -> dict[str, Any]:
+    result = {"changed": False, "masters": {name: deployment_view(snapshot) for name, snapshot in snapshots.items()}}
+    if servers := module.params["_abilities"]:
+        result["_stock"] = read_abilities(pool, snapshots, servers)
+    if salt := module.params["_salt"]:
+        result["_running"] = read_running(pool, snapshots.values(), module.params["_running"] or (), salt)
+    return result
+
+
 def main() -> None:
     """Entry point."""
-    run_module(
-        {**TOPOLOGY, "_lock": {"type": "dict"}, "_abilities": {"type": "list", "elements": "str"}},
-        show,
-        answer=OF_TOPOLOGY,
-    )
+    servers = {"type": "list", "elements": "str"}
+    internal = {"_lock": {"type": "dict"}, "_abilities": servers, "_running": servers}
+    run_module({**TOPOLOGY, **internal, "_salt": {"type": "str", "no_log": True}}, show, answer=OF_TOPOLOGY)
 
 
 if __name__ == "__main__":

@@ -64,6 +64,11 @@ options:
       - Internal to the role rolling, and may change in any release. Instead of waiting, let the nodes that the watcher
         of C(file) has held save their data. With C(run_ids), end the holds of these nodes.
     type: dict
+  _sentinel_set:
+    description:
+      - Internal to the role rolling, and may change in any release. Instead of waiting, send each of these Sentinels
+        C(SENTINEL SET) with each of its lists of arguments.
+    type: dict
 seealso:
   - module: redis_ha.sentinel.drain
   - module: redis_ha.sentinel.wait_for_replicas
@@ -223,8 +228,7 @@ def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     rewrite, timeout_s = module.params["rewrite_config"], module.params["timeout"]
     if watch and "file" not in watch:
         return {**NOTHING, **begin_watch(pool, rewrite, timeout_s, **watch)}
-    if holds := module.params["_holds"]:
-        done = end_holds(pool, rewrite, **holds) if "run_ids" in holds else save_held(pool, timeout_s, **holds)
+    if done := _instead_of_waiting(module.params, pool):
         return {**NOTHING, "settled": True, **done}
     try:
         names = list(expected) or watched_masters(pool)
@@ -257,6 +261,18 @@ def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     found = {"changed": is_changed, "second_masters": [str(node) for _name, node, _master in strays]}
     found |= run_ids(snapshots, rows)
     return {**seen(snapshots, [*demoted, *rows]), **found, **watched, **({ATTEMPTS: samples} if samples else {})}
+
+
+def _instead_of_waiting(params: Mapping[str, Any], pool: ConnectionPool) -> dict[str, Any]:
+    """Do what the role rolling asks for with an internal option, and return the result; nothing without such an option."""
+    if holds := params["_holds"]:
+        if "run_ids" in holds:
+            return end_holds(pool, params["rewrite_config"], **holds)
+        return save_held(pool, params["timeout"], **holds)
+    for sentinel, commands in (params["_sentinel_set"] or {}).items():
+        (address,) = addresses("_sentinel_set", [sentinel])
+        pool.sentinel(address).query_many([("SENTINEL", "SET", *it) for it in commands])
+    return {"changed": True} if params["_sentinel_set"] else {}
 
 
 def seen(snapshots: Mapping[str, Snapshot], rows: list[Missing]) -> dict[str, Any]:

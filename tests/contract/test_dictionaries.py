@@ -59,7 +59,7 @@ KEYS = {
     "rolling/main __rolling_batch": Batch.__annotations__,
     "rolling/main __rolling_servers": ["servers", "unmatched_pids"],
     "rolling/main __rolling_start": ["name", "planner", "options", "began_s", "is_dry_run", "is_maintained", "digest"],
-    "rolling/main __rolling_edit_names": re.findall(r"__rolling_action: (\w+)", ROLLING_TASKS),
+    "rolling/give_back __rolling_files": ["files", "sentinels"],
     "rolling/main _health": ["master_names", "phase", "patience_s"],
     "recover/main __recover_run.plan": ["planned"],
     "replace_host/main __replace_host_results.task_file": ["notes"],
@@ -80,7 +80,7 @@ INLINE = {
     "precheck": "error, failed",
     "recover": "artifact, masters",
     "replace_host": "failed",
-    "rolling": "answers, failure, looks answers, maintained, msg, msg error, options",
+    "rolling": "answers, failure, looks answers, maintained, msg error, options",
 }
 """The keys of the dictionaries that stand inside a template."""
 
@@ -160,7 +160,7 @@ def test_run_with_a_misspelt_key_fails_and_names_it():
 
 def test_rolling_role_names_every_step_and_no_other():
     named = set(", ".join(re.findall(r"steps: \[(.*)\]", ROLLING_TASKS)).split(", "))
-    steps = set(STEPS)
+    steps = {*STEPS, "look_at_files", "copy_files", "put_back_files"}
     assert (
         named - {"look", "upgrade", "restart", "images", "await_start", "save_held", "explain", "stop"},
         set(ALWAYS) - steps,
@@ -175,7 +175,7 @@ def test_rolling_role_names_every_step_and_no_other():
     ("script", "kind", "others"),
     [
         ("restart", restart.Standing, set()),
-        ("pending_edits", pending_edits.Files, {"written"}),
+        ("pending_edits", pending_edits.Files, set()),
     ],
 )
 def test_each_word_that_a_script_prints_has_a_field(script, kind, others):

@@ -134,7 +134,7 @@ def test_documented_options_match_argument_spec(name: str, argument_spec: Any) -
 @pytest.mark.parametrize("name", MODULES)
 def test_only_secret_options_have_no_log(name: str, argument_spec: Any) -> None:
     spec = argument_spec(name)["argument_spec"]
-    assert {option for option, rules in spec.items() if rules.get("no_log")} == SECRET
+    assert {option for option, rules in spec.items() if rules.get("no_log")} == SECRET | spec.keys() & {"_salt"}
 
 
 @pytest.mark.parametrize("name", MODULES)

@@ -25,6 +25,7 @@ FOR_ANY_PROCESS = tuple(
         "hosts/test_containers.py",
         "hosts/test_maintenance.py",
         "hosts/test_packages.py",
+        "hosts/test_unsaved.py",
         "hosts/test_why.py",
         "transcripts/test_halfway.py",
         "lab/test_demo.py::test_demo_interrupted_during_ansible_run_leaves_no_files_or_processes",
@@ -101,6 +102,7 @@ TOO_SLOW_FOR_CI = tuple(
         "templates",
         "two_runs",
         "units",
+        "unsaved",
         "why",
     )
 )

@@ -122,7 +122,8 @@ def record_lent_role(tree: Path, folder: Path) -> None:
         (node,) = deployment.nodes()
         own = node.config_path.read_text()
         (script,) = tree.glob("roles/*/files/redis_ha_pending_edits.sh")
-        subprocess.run(["sh", script, "set_role", node.config_path, str(node.pid), "192.0.2.22 6379"], check=True)
+        for action in ("copy", "put_back"):
+            subprocess.run(["sh", script, action, node.config_path, str(node.pid), "192.0.2.22 6379"], check=True)
         if not (lent := node.config_path.read_text().removeprefix(own)):
             raise LabError("no role was lent: run this as root")
         (folder / "redis.conf.lent").write_text(lent)

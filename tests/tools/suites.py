@@ -77,7 +77,10 @@ LINTERS: Mapping[str, Sequence[Step]] = {
     # Managed hosts may have Python 3.9, so the plugins use nothing newer.
     "floor": [
         Program("vermin --target=3.9- --violations --no-tips plugins"),
-        Program("vermin --target=3.6- --violations --no-tips plugins/modules/ask_host.py plugins/module_utils/_host"),
+        Program(
+            "vermin --target=3.6- --violations --no-tips plugins/modules/ask_host.py plugins/module_utils/_host "
+            "plugins/module_utils/_model/no_log.py plugins/module_utils/_model/settings_table.py roles/window/files"
+        ),
     ],
     "changelog": [Program("antsibull-changelog lint")],
     "licences": [Program("python tests/tools/licences.py")],

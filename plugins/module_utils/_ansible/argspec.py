@@ -125,6 +125,7 @@ SERVERS: dict[str, dict[str, Any]] = {
     "rewrite_config": {"type": "bool", "default": True},
     "_watch": {"type": "dict"},
     "_holds": {"type": "dict"},
+    "_sentinel_set": {"type": "dict"},
     **WAITING,
 }
 """The options of ``wait_for_servers`` alone."""

@@ -79,6 +79,8 @@ def _of_nodes(
     # The master's clients come to a replica when it takes over.
     clients = [row for use in uses.values() for row in use.clients]
     of_fellows = {"settings_at_run_time": [str(it) for it, use in uses.items() if use.may_have_set]}
+    further = (row.local_host for it, use in uses.items() for row in use.clients if row.local_host not in ("", it.host))
+    of_fellows["used_addresses"] = sorted(set(further))
     found = {str(it.address): {**_of_node(pool, it, called, clients), **of_fellows} for it in own}
     # A node that replaces a dead master has neither that one nor itself as a replica.
     left = max(0, len(own_nodes(snapshot)) - 2)
@@ -102,10 +104,9 @@ def _of_node(pool: ConnectionPool, node: NodeView, called: Iterable[str], client
     renamed = pool.options.renamed_commands
     commands = {name: renamed.get(name.upper(), name) for name in (*FAILOVER_COMMANDS, *called)}
     with closing(pool.node(node.address)) as client:
-        users, socket, rows = client.query_many(
-            [("ACL", "LIST"), ("CONFIG", "GET", "unixsocket"), ("COMMAND", "INFO", *commands.values())],
-            keep_errors=True,
-        )
+        settings = [("CONFIG", "GET", name) for name in ("unixsocket", "bind")]
+        questions: list[tuple[object, ...]] = [("ACL", "LIST"), *settings, ("COMMAND", "INFO", *commands.values())]
+        users, socket, bind, rows = client.query_many(questions, keep_errors=True)
     found = {
         "appendonly": ["appendonly"] * (node.info.get("aof_enabled") == "1"),
         "config_file": ["config_file"] * bool(node.info.get("config_file")),
@@ -117,6 +118,10 @@ def _of_node(pool: ConnectionPool, node: NodeView, called: Iterable[str], client
         found["save"] = ["save"] * bool(node.config["save"])
     if isinstance(socket, list):
         found["unixsocket"] = [str(it) for it in socket[1:] if it]
+    if isinstance(bind, list):
+        # Replication shows that the node's own address works. Before Redis 6.2, no address means all.
+        bound = (it.lstrip("-") for it in " ".join(map(str, bind[1:])).split() or ("*", "::*"))
+        found["bind"] = [it for it in bound if it != node.address.host]
     if isinstance(users, list):
         found["users"] = sorted(_enabled(users))
     if isinstance(rows, list):

@@ -7,13 +7,25 @@ This module is private to the collection redis_ha.sentinel.
 """
 
 import os
-import re
-from typing import Dict, Mapping, Optional
+from typing import Callable, List, Mapping, NamedTuple, Optional, Sequence
 
+from .directives import Line, parse
 from .machine import Machine
 
 _MAX_DEPTH = 8
 """A file may include itself."""
+
+
+class Files(NamedTuple):
+    """The ``lines`` of a server's files, in the order in which it reads them.
+
+    ``included`` has those from included files once more. ``paths`` has the files, and ``acl_paths`` that of the users.
+    """
+
+    lines: List[Line]
+    included: List[Line]
+    paths: List[str]
+    acl_paths: List[str]
 
 
 def source_of(path: str, mounts: Optional[Mapping[str, str]]) -> str:
@@ -26,16 +38,42 @@ def source_of(path: str, mounts: Optional[Mapping[str, str]]) -> str:
     return ""
 
 
-def read_settings(machine: Machine, file: str, mounts: Optional[Mapping[str, str]]) -> Dict[str, str]:
-    """Return the last value of each directive in a file and in those that it includes. It has the passwords too."""
-    found = {"dir": "/"}
+def read_files(machine: Machine, file: str, locate: Callable[[str], str], folder: str = "/") -> Files:
+    """Read a file of the host and all that it includes, and then the users' file.
 
-    def read(pattern: str, depth: int) -> None:
-        for path in machine.find(source_of(pattern, mounts)) if depth < _MAX_DEPTH else ():
-            for name, quoted in re.findall(r"^[ \t]*([\w-]+)[ \t]+(.*)", machine.read(path), re.M):
-                value = found[name.lower()] = quoted.strip().strip("\"'")
-                if name.lower() == "include":
-                    read(os.path.join(found["dir"], value), depth + 1)
+    Args:
+        machine: The host.
+        file: The main file, as the host has it.
+        locate: Returns where the host has a path of the server; empty if it has not.
+        folder: The server's working folder, unless a line sets another.
+    """
+    found = Files([], [], [], [])
+
+    def read(path: str, depth: int) -> None:
+        nonlocal folder
+        found.paths.append(path)
+        for name, words in parse(machine.read(path)):
+            found.lines.append((name, words))
+            found.included.extend([(name, words)] if depth else [])
+            if name == "dir" and words:
+                folder = os.path.join(folder, words[0])
+            elif name == "include" and words and depth < _MAX_DEPTH:
+                pattern = locate(os.path.join(folder, words[0]))
+                is_pattern = bool(set(pattern) & set("*?["))
+                # Only the folder shows that a file of a pattern has been deleted.
+                found.paths.extend(machine.find(os.path.dirname(pattern)) if is_pattern else [])
+                for it in machine.find(pattern) if is_pattern else [pattern]:
+                    read(it, depth + 1)
 
     read(file, 0)
+    users = last_value(found.lines, "aclfile")
+    found.acl_paths.extend([locate(os.path.join(folder, users))] if users else [])
+    # That file has no quotes.
+    rows = (line.split() for path in found.acl_paths for line in machine.read(path).splitlines())
+    found.lines.extend(("user", words[1:]) for words in rows if words[:1] == ["user"])
     return found
+
+
+def last_value(lines: Sequence[Line], name: str) -> str:
+    """Return the first argument of a directive's last line; empty if there is none. It may be a password."""
+    return next((words[0] for it, words in reversed(lines) if it == name and words), "")

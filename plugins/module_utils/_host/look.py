@@ -9,7 +9,7 @@ This module is private to the collection redis_ha.sentinel.
 import os
 import re
 import zlib
-from typing import Any, Dict, List, Sequence
+from typing import Any, Dict, List, NamedTuple, Optional, Sequence
 
 from .containers import Inspected, describe, inspect, running_containers, unlisted_runners
 from .machine import Machine
@@ -21,6 +21,19 @@ from .units import Properties, Units, is_changed, is_stopped, name_of, runs_with
 _DELETED = " (deleted)"
 
 
+class Server(NamedTuple):
+    """A server of the host. The controller's ``Process`` explains the fields."""
+
+    pid: str
+    own_pid: str
+    ports: List[str]
+    is_stale: Optional[bool]
+    is_by_hand: bool = False
+    unit: str = ""
+    has_own_unit: bool = False
+    package: str = ""
+
+
 class _Survey:
     """Collects the facts about the servers with the given PIDs, and about services."""
 
@@ -28,6 +41,10 @@ class _Survey:
         self.machine, self.pids = machine, pids
         self.processes, self.units = Processes(machine), Units(machine)
         self.facts: Dict[str, Any] = {}
+        self.servers = {
+            pid: Server(pid, it.own_pid, [it.title_port], self._is_stale(pid))
+            for pid, it in self.processes.servers.items()
+        }
         self._asked: List[str] = []
 
     def list(self, fact: str, name: str, is_true: object = True) -> None:
@@ -37,22 +54,22 @@ class _Survey:
     def map(self, fact: str, name: str, value: object) -> None:
         self.facts.setdefault(fact, {})[name] = value
 
-    def programs(self) -> None:
-        """Note which servers run deleted code. Only root may see that."""
-        for pid in self.processes.servers:
-            maps = self.machine.read(f"/proc/{pid}/maps")
-            self.list("stale" if re.search(r" r-xp .* /.* \(deleted\)\n", maps) else "current", pid, maps)
-
     def server(self, pid: str) -> None:
+        """Note what runs one of the servers that were asked for."""
         process = self.processes.servers[pid]
         name, has_systemd = process.unit, "/init.scope\n" in self.machine.read("/proc/1/cgroup")
-        self.list("by_hand", pid, process.is_in_session or (has_systemd and not name))
+        found = self.servers[pid]._replace(is_by_hand=process.is_in_session or (has_systemd and not name))
         if name and self.units[name].get("LoadState") == "loaded":
-            self.map("within", pid, name)
             self.service(name)
             self._definition(name)
-            if self.units[name].get("MainPID") in self.pids and self._runs_only_servers(name):
-                self.map("own", pid, name)
+            is_own = self.units[name].get("MainPID") in self.pids and self._runs_only_servers(name)
+            found = found._replace(unit=name, has_own_unit=is_own)
+        self.servers[pid] = found
+
+    def _is_stale(self, pid: str) -> Optional[bool]:
+        """Return whether a server runs deleted code. Only root may see that."""
+        maps = self.machine.read(f"/proc/{pid}/maps")
+        return bool(re.search(r" r-xp .* /.* \(deleted\)\n", maps)) if maps else None
 
     def _definition(self, name: str) -> None:
         """Note a checksum of the host's own files for a unit, whether or not systemd has read them."""
@@ -120,7 +137,7 @@ class _Survey:
             self.map("main", name, main)
         if main in self.processes.servers:
             self.list("server", name)
-            self.list("outdated", name, main in self.facts.get("stale", ()))
+            self.list("outdated", name, self.servers[main].is_stale)
             # With a policy, the host's owner decides what an upgrade restarts.
             has_policy = self.machine.may("/usr/sbin/policy-rc.d")
             self.list("replaced", name, self.machine.link(f"/proc/{main}/exe").endswith(_DELETED) and not has_policy)
@@ -176,7 +193,6 @@ def look(
     # If a server runs in a container, the PID that it reports may be another process on the host.
     on_host = [pid for pid in pids if pid in servers and not servers[pid].is_in_container]
     survey.units.load(name for name in (*(servers[pid].unit for pid in on_host), *services) if name and "/" not in name)
-    survey.programs()
     for pid in on_host:
         survey.server(pid)
     for name in services:
@@ -186,8 +202,7 @@ def look(
     paths = {pid: machine.link(f"/proc/{pid}/exe").replace(_DELETED, "") for pid in programs if pid in servers}
     if paths or owners or packages:
         survey.facts.update(package_facts(machine, {pid: it for pid, it in paths.items() if it}, owners, packages))
-    survey.facts["process"] = [
-        {"pid": it.pid, "own_pid": it.own_pid, "ports": [it.title_port]} for it in servers.values()
-    ]
-    login = {"address": machine.run("hostname", "-I").out.split(), "user": machine.user(), "tty": machine.has_tty()}
+    owner = survey.facts.pop("owner", {})
+    survey.facts["process"] = [it._replace(package=owner.get(pid, ""))._asdict() for pid, it in survey.servers.items()]
+    login = {"address": machine.run("hostname", "-I").out.split(), "user": machine.user()}
     return {**survey.facts, **login, "unanswered": machine.unanswered}

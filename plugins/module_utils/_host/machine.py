@@ -6,11 +6,13 @@
 The package must run on Python 3.6, which RHEL 8 has. This module is private to the collection redis_ha.sentinel.
 """
 
+import contextlib
 import glob
 import os
 import pwd
 import shutil
 import time
+from pathlib import Path
 from typing import Any, Callable, List, NamedTuple, Tuple
 
 from .secrets import without_secrets
@@ -94,6 +96,29 @@ class Machine:
         """Return when a regular file was last written; 0 for anything else, such as /dev/stdout."""
         return os.path.getmtime(path) if os.path.isfile(path) and not path.startswith(("/dev/std", "/proc/")) else 0.0
 
+    def changed_s(self, path: str) -> float:
+        """Return the latest ctime of a file, and of the links that lead to it. Unlike the mtime, nobody can set it."""
+        links = (it for it in (Path(path), *Path(path).parents) if it.is_symlink() and it.parts[1] != "proc")
+        return max([os.stat(path).st_ctime, *(it.lstat().st_ctime for it in links)])
+
+    def started_s(self, pid: str) -> float:
+        """Return when a process started. The boot time has only whole seconds, and the uptime may be a container's."""
+        booted_s = float(self.read("/proc/stat").partition("btime ")[2].split()[0]) + 1
+        booted_s = min(booted_s, time.time() - float(self.read("/proc/uptime").split()[0]))
+        # Field 22 of proc_pid_stat(5) is the start, in clock ticks since the boot.
+        return booted_s + int(self.read(f"/proc/{pid}/stat").rpartition(")")[2].split()[19]) / os.sysconf("SC_CLK_TCK")
+
+    def try_to_write(self, path: str, text: str, temporary: str) -> None:
+        """Replace a file by one that only its owner can read. It follows no link, and a failure leaves nothing."""
+        with contextlib.suppress(OSError):
+            os.unlink(temporary)
+        with contextlib.suppress(OSError), contextlib.ExitStack() as on_failure:
+            with open(os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w", encoding="ascii") as file:
+                on_failure.callback(os.unlink, temporary)
+                file.write(text)
+            os.replace(temporary, path)
+            on_failure.pop_all()
+
     def now_s(self) -> float:
         return time.time()
 
@@ -107,10 +132,3 @@ class Machine:
             return pwd.getpwuid(os.geteuid()).pw_name if os.geteuid() else ""
         except KeyError:
             return str(os.geteuid())
-
-    def has_tty(self) -> bool:
-        try:
-            os.close(os.open("/dev/tty", os.O_RDONLY))
-        except OSError:
-            return False
-        return True

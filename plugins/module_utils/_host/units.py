@@ -15,7 +15,8 @@ Properties = Dict[str, str]
 _STOPPED_WITH_IT = ("RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf")
 _PROPERTIES = (
     "Id,Type,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,TriggeredBy,MainPID,SourcePath,ExecStop,"
-    "ExecStopPost,Result,Job,ConditionResult,ConditionTimestampMonotonic," + ",".join(_STOPPED_WITH_IT)
+    "ExecStopPost,ExecStart,FragmentPath,DropInPaths,Result,Job,ConditionResult,ConditionTimestampMonotonic,"
+    + ",".join(_STOPPED_WITH_IT)
 )
 
 

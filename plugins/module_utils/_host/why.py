@@ -11,7 +11,7 @@ import re
 from typing import Any, Dict, Iterable, List, Mapping, Optional, Sequence
 
 from . import logs
-from .config import read_settings, source_of
+from .config import last_value, read_files, source_of
 from .containers import Inspected, addresses, ended_starts, inspect, mounts
 from .machine import LOG_LINES, Machine
 from .processes import listening
@@ -37,12 +37,12 @@ def _seen(machine: Machine, units: Units, server: Mapping[str, Any], since_s: in
     if container and not seen["listens"]:
         seen["ended_starts"] = ended_starts(machine, container, since_s)
     places = mounts(machine, found[0]) if found else server["mounts"] if container else None
-    settings = read_settings(machine, server["file"], places)
-    users = source_of(os.path.join(settings["dir"], settings["aclfile"]), places) if settings.get("aclfile") else ""
-    if settings.get("requirepass") and machine.may(users, os.R_OK):
-        seen["loses_password"] = not re.search("^user default .*[>#]", machine.read(users), re.M)
+    files = read_files(machine, source_of(server["file"], places), lambda path: source_of(path, places))
+    if last_value(files.lines, "requirepass") and any(machine.may(it, os.R_OK) for it in files.acl_paths):
+        seen["loses_password"] = not re.search("^user default .*[>#]", machine.read(files.acl_paths[0]), re.M)
     printed = _output(machine, unit if "state" in seen else "", container if found else "", since_s)
-    log = settings.get("logfile") and os.path.join(settings["dir"], settings["logfile"])
+    log = last_value(files.lines, "logfile")
+    log = log and os.path.join("/", last_value(files.lines, "dir"), log)
     written = _log_file(machine, log, places, container if found else "", since_s) if log else ()
     return {**seen, "said": logs.to_show([*printed, *written])}
 

@@ -3,11 +3,9 @@
 
 """Recognises what Ansible has masked in a result because it looks like a password.
 
-Pure, and kept small, because each process that a role starts reads it. This module is private to the collection
-redis_ha.sentinel.
+Pure, and kept small, because each process that a role starts reads it. The hosts load it too, with Python 3.6.
+This module is private to the collection redis_ha.sentinel.
 """
-
-from __future__ import annotations
 
 MASKS = ("********", "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER")
 """The strings with which Ansible replaces a password, even in the middle of a host name (``remove_values``)."""

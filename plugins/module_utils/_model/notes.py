@@ -50,6 +50,16 @@ UNWRITABLE_REMEDY = (
     f" of the single file), then send CONFIG REWRITE to each affected node. {IF_LOADMODULE}. If the files are"
     " read-only on purpose, put the new roles into them yourself, and use rewrite_config=false from now on."
 )
+FULL_DISK_REMEDY = (
+    "Free some space on the disk that has the configuration file, then send CONFIG REWRITE to each affected node."
+    f" {IF_LOADMODULE}."
+)
+
+
+def unwritable_remedy(said: str) -> str:
+    """Return the remedy for a refused ``CONFIG REWRITE``, from a text that quotes the nodes' replies."""
+    is_full = any(it in said.lower() for it in ("no space left on device", "quota exceeded"))
+    return FULL_DISK_REMEDY if is_full else UNWRITABLE_REMEDY
 
 
 def has_only_saved_roles(repaired: Collection[str]) -> bool:

@@ -493,7 +493,7 @@ class ClientRow(NamedTuple):
         library: What the client calls its library. Before Redis 7.2 it is seldom known.
         has_input: Whether it has sent more than the server has run.
         has_output: Whether the server has replies for it that are not sent yet. Closing the connection discards them.
-        local_port: The server's port that it has connected to. Empty before Redis 6.2.
+        local_port: The server's port that it has connected to, at ``local_host``. Empty before Redis 6.2.
     """
 
     id: int
@@ -510,6 +510,7 @@ class ClientRow(NamedTuple):
     has_input: bool = False
     has_output: bool = False
     local_port: str = ""
+    local_host: str = ""
 
     @property
     def host(self) -> str:
@@ -584,6 +585,7 @@ def _client_row(line: str) -> ClientRow:
         fields.get("qbuf", "0") != "0",
         fields.get("obl", "0") != "0" or fields.get("oll", "0") != "0",
         fields.get("laddr", "").rpartition(":")[2],
+        fields.get("laddr", "").rpartition(":")[0].strip("[]"),
     )
 
 

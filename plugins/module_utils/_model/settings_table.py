@@ -3,16 +3,15 @@
 
 """The table of settings: which may differ between a master and its replica, and why a difference in the others matters.
 
-It was filled from the settings of Redis 6.0 to 8.8 and Valkey 8.1 to 9.1. Pure. This module is private to the
-collection redis_ha.sentinel.
+It was filled from the settings of Redis 6.0 to 8.8 and Valkey 8.1 to 9.1. The hosts load it too, so it must run on
+Python 3.6.
+
+Pure. This module is private to the collection redis_ha.sentinel.
 """
 
-from __future__ import annotations
-
 import re
-from collections.abc import Mapping
 from functools import lru_cache
-from typing import Callable, NamedTuple
+from typing import Callable, Mapping, NamedTuple, Tuple
 
 Harm = Callable[[str, str], bool]
 """A function of the master's and the replica's value that returns whether a promotion would hurt applications."""
@@ -127,6 +126,30 @@ MATTERS: Mapping[str, Setting] = {
 They are compared between versions, too, unless both nodes have their defaults.
 """
 
+DEFAULTS = {
+    **dict.fromkeys(("maxmemory", "maxmemory-clients", "timeout", "min-replicas-to-write", "tls-port"), "0"),
+    **dict.fromkeys(("requirepass", "masterauth", "masteruser", "notify-keyspace-events", "unixsocket"), ""),
+    **dict.fromkeys(("stop-writes-on-bgsave-error", "protected-mode", "replica-read-only"), "yes"),
+    **dict.fromkeys(("replica-ignore-maxmemory", "replica-serve-stale-data", "tls-auth-clients"), "yes"),
+    **dict.fromkeys(("appendonly", "tls-replication", "activedefrag"), "no"),
+    "appendfsync": "everysec",
+    "busy-reply-threshold": "5000",
+    "client-output-buffer-limit normal": "0 0 0",
+    "client-output-buffer-limit pubsub": "33554432 8388608 60",
+    "client-output-buffer-limit replica": "268435456 67108864 60",
+    "client-query-buffer-limit": "1073741824",
+    "cluster-migration-barrier": "1",
+    "databases": "16",
+    "latency-tracking-info-percentiles": "50 99 99.9",
+    "maxclients": "10000",
+    "maxmemory-policy": "noeviction",
+    "min-replicas-max-lag": "10",
+    "proto-max-bulk-len": "536870912",
+    "repl-timeout": "60",
+    "replica-priority": "100",
+}
+"""What every version runs if its file has no such line. A node does not report its defaults."""
+
 DEFAULTS_THAT_DIFFER = {"repl-backlog-size": {"redis": "1048576", "valkey": "10485760"}}
 """The settings of ``MATTERS`` whose default is not the same everywhere, with that of each product."""
 
@@ -230,11 +253,14 @@ def may_be_secret(name: str, value: str) -> bool:
 
 
 @lru_cache(maxsize=4096)
-def _kind_of(name: str) -> tuple[bool, bool]:
+def _kind_of(name: str) -> Tuple[bool, bool]:
     """Return two flags for a Redis setting: whether its name suggests a secret, and whether this file lists it.
 
     The result is cached, since all nodes have the same setting names.
     """
-    return bool(_SECRET.search(name.lower())), name in MATTERS or name in ADDRESSES or bool(
-        consequence_within_a_version(name)
-    )
+    return has_secret_name(name), name in MATTERS or name in ADDRESSES or bool(consequence_within_a_version(name))
+
+
+def has_secret_name(name: str) -> bool:
+    """Return whether a setting's name suggests a secret, whatever its value looks like."""
+    return bool(_SECRET.search(name.lower()))

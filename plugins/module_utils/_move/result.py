@@ -14,7 +14,7 @@ from typing import Any
 
 from .._model.command_line import Remedy
 from .._model.errors import FailoverError
-from .._model.notes import IF_LOADMODULE, PAUSED_TWICE, UNWRITABLE_REMEDY
+from .._model.notes import IF_LOADMODULE, PAUSED_TWICE, unwritable_remedy
 from .._model.outcome import Outcome
 from .._model.steps import ALWAYS_TIMED
 from .._model.text_enum import text_or_none
@@ -126,7 +126,8 @@ def _with_causes(record: Record, error: FailoverError) -> FailoverError:
     if record.unwritable:
         seen["unwritable"] = sorted(map(str, record.unwritable))
         only_files = is_general and not record.unsettled
-        remedy = UNWRITABLE_REMEDY if only_files else Remedy(remedy, UNWRITABLE_REMEDY)
+        for_files = unwritable_remedy(" ".join(record.unwritable.values()))
+        remedy = for_files if only_files else Remedy(remedy, for_files)
     elif record.unsaved:
         remedy = Remedy(remedy, f"Send CONFIG REWRITE to {', '.join(map(str, record.unsaved))}. {IF_LOADMODULE}.")
     # With any other error, the node that refused writes may not be the master any more.

@@ -243,7 +243,7 @@ def _aof_warning(replica: Address) -> str:
 def _notes_on(target: Comparison) -> list[str]:
     """Return notes on how the replica to promote differs from the master, and on what could not be compared."""
     others = [it for it in target.differences if not it.prevents_failback]
-    notes = [f"{target.address} {DIFFERS} {described(others)}"] if others else []
+    notes = [f"before the switchover, {target.address} {DIFFERS} {described(others)}"] if others else []
     if one_way := [it for it in target.differences if it.prevents_failback]:
         check = as_check(target.address, one_way, WARNING)
         notes.append(warning(f"{check.detail}.", check.remedy))

@@ -23,7 +23,7 @@ from .._client.promotion_order import PromotionOrder, prepare_promotion
 from .._model.address import CLOSED_PORT, Address
 from .._model.errors import FailoverError, ReplyError, ServerError, failure
 from .._model.hold import is_held, is_held_as_diverged
-from .._model.notes import UNWRITABLE_REMEDY, are_read_only, not_saved_warning, warning
+from .._model.notes import are_read_only, not_saved_warning, unwritable_remedy, warning
 from .._model.snapshot import NodeView, Snapshot
 from .._model.wording import joined
 from .._state.lost_master import had_append_only_file
@@ -574,7 +574,9 @@ class Recovery:
             self.job.note(not_saved_warning(self._unwritable))
             return
         for address, error in self._unwritable.items():
-            self.unfinished.setdefault(address, f"{address} could not save its role ({error}). {UNWRITABLE_REMEDY}")
+            self.unfinished.setdefault(
+                address, f"{address} could not save its role ({error}). {unwritable_remedy(error)}"
+            )
 
     def _send(self, pipelines: Mapping[Address, list[RedisCommand]]) -> dict[Address, list[Any]]:
         """Send commands to nodes in parallel, and return the replies. The commands must be idempotent.

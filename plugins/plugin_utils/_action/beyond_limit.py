@@ -34,7 +34,7 @@ def with_limit_warning(
     if not limit:
         return result, ""
     rows = result.get("masters", [result])
-    owners = _hosts_of({node for row in rows for node in _changing_nodes(row)}, limit, task_vars, templar)
+    owners = hosts_of({node for row in rows for node in _changing_nodes(row)}, limit, task_vars, templar)
     outside = {node: host for node, host in owners.items() if host not in limit}
     if not outside:
         return result, ""
@@ -52,7 +52,7 @@ def _changing_nodes(row: Mapping[str, Any]) -> set[str]:
     return {move.old_master, new} - {""} if new and new != move.old_master else set()
 
 
-def _hosts_of(nodes: set[str], limit: Collection[str], task_vars: Mapping[str, Any], templar: Any) -> dict[str, str]:
+def hosts_of(nodes: set[str], limit: Collection[str], task_vars: Mapping[str, Any], templar: Any) -> dict[str, str]:
     """Map nodes to their inventory hosts, and leave out those that have none.
 
     Reading a large inventory takes seconds, so this begins with the limit and goes on to ever larger groups around it.

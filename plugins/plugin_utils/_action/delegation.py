@@ -82,7 +82,7 @@ class DelegatingAction(ActionBase):
             return _drop_outdated_exception(result.get("msg"), self._rewrite_printed_commands(result, task_vars))
         self._is_delegate_chosen = True
         try:
-            is_own = self._is_collection_task()
+            is_own = self.is_collection_task()
             result = (
                 self._run_on_first_usable_delegate(run, task_vars) if is_own else self._run_for_user(run, task_vars)
             )
@@ -122,7 +122,7 @@ class DelegatingAction(ActionBase):
             becomes = bool(getattr(self._connection, "become", None))
             run = (
                 reader.of_role(_role_name(task_vars), {})
-                if self._is_collection_task()
+                if self.is_collection_task()
                 else reader.of_module(host, becomes)
             )
             return rewrite(result, commands, run, "" if self._connection.transport == "local" else host)
@@ -156,7 +156,7 @@ class DelegatingAction(ActionBase):
                 f"{_describe_unusable_delegates(faults)}"
             )
 
-    def _is_collection_task(self) -> bool:
+    def is_collection_task(self) -> bool:
         """Return whether the task is defined in this collection's roles or playbooks.
 
         The path decides, because a user's hook inherits the role's name.
@@ -242,7 +242,7 @@ class DelegatingAction(ActionBase):
             host=str(self._task.delegate_to or task_vars.get("inventory_hostname")),
             is_remote=self._connection.transport != "local",
             becomes=bool(getattr(self._connection, "become", None)),
-            reads_variables=self._is_collection_task(),
+            reads_variables=self.is_collection_task(),
             given=frozenset(self._task.args),
             exported=frozenset(os.environ),
             variables=task_vars.keys(),

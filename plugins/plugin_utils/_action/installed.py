@@ -15,11 +15,17 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ...module_utils._ansible.connection_options import CONNECTION
 from .inventory_names import NamingAction
 
 LAUNCHER = "redis_ha.sentinel.run_installed"
 MODULE_FILE = "REDIS_HA_MODULE_FILE"
 _MODULES = Path(__file__).resolve().parents[2] / "modules"
+_TOPOLOGY_INFO_OPTION_NAMES = {
+    "master_name",
+    *CONNECTION,
+    *(alias for spec in CONNECTION.values() for alias in spec.get("aliases", ())),
+}
 
 
 class ModuleAction(NamingAction):
@@ -31,6 +37,27 @@ class ModuleAction(NamingAction):
     def run_module(self, name: str, task_vars: dict[str, Any] | None) -> dict[str, Any]:
         """Run the module of this full name with the options of the task, and return its result."""
         return self.on_delegate(lambda: self._run_once(name, task_vars), task_vars or {})
+
+    @property
+    def deployment_options(self) -> dict[str, Any]:
+        """The task's ``master_name`` and connection options."""
+        return {key: value for key, value in self._task.args.items() if key in _TOPOLOGY_INFO_OPTION_NAMES}
+
+    def run_in_check_mode(self, name: str, task_vars: dict[str, Any]) -> dict[str, Any]:
+        """Run a module with the task's options, as a dry run."""
+        before, self._task.check_mode = self._task.check_mode, True
+        try:
+            return ModuleAction.run_module(self, name, task_vars)
+        finally:
+            self._task.check_mode = before
+
+    def run_with_options(self, options: dict[str, Any], name: str, task_vars: dict[str, Any]) -> dict[str, Any]:
+        """Run a module with these options in place of the task's."""
+        before, self._task.args = self._task.args, options
+        try:
+            return ModuleAction.run_module(self, name, task_vars)
+        finally:
+            self._task.args = before
 
     def _run_once(self, name: str, task_vars: dict[str, Any] | None) -> dict[str, Any]:
         result = self._run_installed(name, task_vars) if self._can_run_installed() else {"not_installed": True}

@@ -55,7 +55,7 @@ class LiveAction(ModuleAction):
 
     def _add_hints(self, result: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         """Warn if a playbook moves a master from or to a host that ``--limit`` leaves out."""
-        if self.moves_masters and self._is_collection_task():
+        if self.moves_masters and self.is_collection_task():
             result, warning = with_limit_warning(result, task_vars, self._templar)
             if warning:
                 self._display.warning(warning)

@@ -19,14 +19,13 @@ from typing import Any
 from ansible import constants
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ...module_utils._ansible.connection_options import CONNECTION
 from ...module_utils._input.lists import InputError, words
 from ...module_utils._model.move_options import MOVE_OPTIONS
 from .._common.play import runs_freely
 from .._common.results import server_ids
 from .._common.text import address, listed
-from .._roles.pending_edits import NodeFile
-from .own_files import OwnFilesAction
+from .live import LiveAction
+from .own_files import OwnFiles
 from .terminal import runs_once
 
 MOVE_VARIABLE = "__redis_ha_move_options"
@@ -55,14 +54,9 @@ _LOSS_BY_MODULE_DEFAULTS = (
     "module_defaults of the play set accept_loss or the strategy plain. That is ignored: a role takes these settings "
     "only from its own variables."
 )
-_TOPOLOGY_INFO_OPTION_NAMES = {
-    "master_name",
-    *CONNECTION,
-    *(alias for spec in CONNECTION.values() for alias in spec.get("aliases", ())),
-}
 
 
-class MoveAction(OwnFilesAction):
+class MoveAction(LiveAction):
     """An action plugin that merges the calling role's switchover options into the task's arguments."""
 
     moves_masters = True
@@ -99,43 +93,14 @@ class MoveAction(OwnFilesAction):
 
     def _run_and_show(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         # A second run finishes an interrupted switchover, and must not wait for anything.
-        if not self._has_run:
-            self._has_run = True
-            self._afterwards.enter_context(self.keeping(self._files_to_keep(task_vars), task_vars))
+        if not self._has_run and (files := OwnFiles(self, task_vars)).is_in_own_play():
+            self._afterwards.enter_context(files.around(self.masters_to_change(task_vars)))
+        self._has_run = True
         return super()._run_and_show(task_vars)
-
-    def _files_to_keep(self, task_vars: dict[str, Any]) -> list[NodeFile]:
-        """Return the nodes' files on the hosts of a user's own play that this task will rewrite, or has to restore."""
-        if not self.is_in_own_play(task_vars):
-            return []
-        moving = self.masters_to_change(task_vars)
-        if moving is None or not (moving or self.has_left_copies(task_vars)):
-            return []
-        topology = self._run_with_options(self._deployment_options, "redis_ha.sentinel.topology_info", task_vars)
-        return self.files_of(topology.get("masters") or {}, moving, task_vars)
 
     def masters_to_change(self, task_vars: dict[str, Any]) -> list[str] | None:
         """Return the names of the masters whose nodes this task will change; ``None`` in an outage."""
         raise NotImplementedError
-
-    @property
-    def _deployment_options(self) -> dict[str, Any]:
-        """The task's ``master_name`` and connection options."""
-        return {key: value for key, value in self._task.args.items() if key in _TOPOLOGY_INFO_OPTION_NAMES}
-
-    def _run_in_check_mode(self, name: str, task_vars: dict[str, Any]) -> dict[str, Any]:
-        before, self._task.check_mode = self._task.check_mode, True
-        try:
-            return super().run_module(name, task_vars)
-        finally:
-            self._task.check_mode = before
-
-    def _run_with_options(self, options: dict[str, Any], name: str, task_vars: dict[str, Any]) -> dict[str, Any]:
-        before, self._task.args = self._task.args, options
-        try:
-            return super().run_module(name, task_vars)
-        finally:
-            self._task.args = before
 
 
 class MoveOnceAction(MoveAction):
@@ -154,7 +119,7 @@ class MoveOnceAction(MoveAction):
         # Without a lock, two hosts could each move the master. If no server can be identified, run in check mode to get
         # the module's own error, for example that no Sentinel answers.
         if not (paths := self._lock_file_paths(task_vars)):
-            plan = self._run_in_check_mode(name, task_vars)
+            plan = self.run_in_check_mode(name, task_vars)
             if plan.get("failed"):
                 return {**plan, "changed": False}
             if not (paths := self._lock_file_paths(task_vars)):
@@ -187,7 +152,7 @@ class MoveOnceAction(MoveAction):
 
     def _lock_file_paths(self, task_vars: dict[str, Any]) -> list[Path]:
         """Query the master's topology, and return a lock file path for each Sentinel and node that reports a run id."""
-        masters = self._run_with_options(self._deployment_options, "redis_ha.sentinel.topology_info", task_vars).get(
+        masters = self.run_with_options(self.deployment_options, "redis_ha.sentinel.topology_info", task_vars).get(
             "masters", {}
         )
         # Hosts that do not wait for each other each get a copy of an included task.
@@ -214,7 +179,7 @@ class MoveOnceAction(MoveAction):
                 "msg": f"{first_host} attempted this switchover. {first.get('msg', '')}",
             }
         master = address(first["new_master"])
-        result = self._run_with_options(
+        result = self.run_with_options(
             {**self._task.args, "target": master, "expected_master": master}, name, task_vars
         )
         return {**result, "msg": f"{first_host} ran this switchover. {result.get('msg', '')}"}

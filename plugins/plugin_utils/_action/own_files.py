@@ -1,10 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Keeps the nodes' redis.conf across a switchover, in a user's play that runs on the nodes' hosts.
-
-The action of the switchover logs in itself, to all hosts at once and with one time limit. Delegated tasks would wait for
-each host in turn, and would cost every other run a skipped task.
+"""Keeps the nodes' redis.conf across a switchover or a cordon, in a user's play that runs on the nodes' hosts.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -12,125 +9,154 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import contextlib
-import copy
 import hashlib
 import os
-import threading
-import time
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+import socket
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any
 
 from ansible import constants
 
 from ...module_utils._input.secrets import printable
+from ...module_utils._model.abridged import abridged, grouped
 from .._common.dns import look_up
-from .._common.host_match import host_of
-from .._common.play import play_of, run_age_s
-from .._guard.catalog import COLLECTION
+from .._common.host_match import host_of, host_part
+from .._common.results import Result
 from .._guard.inventory import CONTROLLER, Inventory
-from .._records.health import MasterView
+from .._records.health import MasterView, NodeRow
 from .._records.parser import parse
-from .._roles.pending_edits import Answer, NodeFile, script_calls
+from .._roles.differences import only_in_memory
+from .._roles.pending_edits import Answer, NodeFile
 from .._roles.rolling.edits import find_mounts
 from .._roles.rolling.groups import read_groups
 from .._roles.rolling.inventory import hosts_found_indirectly
 from .._roles.rolling.look import Look
-from .beyond_limit import addresses_of
-from .live import LiveAction
-from .transport import connect
+from .beyond_limit import addresses_of, hosts_of
+from .host_files import HostFiles
 
-_ROLES = ("failover", "drain", "move_back")
-_SCRIPT = COLLECTION / "roles/window/files/redis_ha_pending_edits.sh"
+_ROLES = ("failover", "drain", "move_back", "cordon")
 _PATIENCE_AFTERWARDS = 3
 """How many connection timeouts the restoring may take. It holds up no switchover, and the play may restart the node next."""
 
 
-class OwnFilesAction(LiveAction):
-    """Copies the files of the nodes on the play's hosts before a switchover, and puts them back afterwards."""
+class OwnFiles:
+    """Copies the files of the nodes on the play's hosts before a task rewrites them, and puts them back afterwards."""
 
-    def is_in_own_play(self, task_vars: Mapping[str, Any]) -> bool:
-        """Return whether a role is to move masters in a user's play that has other hosts than the controller."""
+    def __init__(self, action: Any, task_vars: dict[str, Any]) -> None:
+        self._action, self._task_vars, self._hosts = action, task_vars, HostFiles(action, task_vars, timeouts=1)
+        self._warnings: list[tuple[str, str]] = []
+
+    def is_in_own_play(self) -> bool:
+        """Return whether a role is to change nodes in a user's play that has other hosts than the controller."""
         return (
-            task_vars.get("role_name") in _ROLES
-            and "redis_ha_playbook" not in task_vars
-            and not self._task.check_mode
-            and task_vars["ansible_play_hosts_all"] != [CONTROLLER]
-            and self._is_collection_task()
+            self._task_vars.get("role_name") in _ROLES
+            and "redis_ha_playbook" not in self._task_vars
+            and not self._action._task.check_mode
+            and self._task_vars["ansible_play_hosts_all"] != [CONTROLLER]
+            and self._action.is_collection_task()
         )
 
-    def has_left_copies(self, task_vars: Mapping[str, Any]) -> bool:
+    def has_left_copies(self) -> bool:
         """Return whether a run from this controller was killed while it had copies on a host of the play."""
-        left = {note.name.partition("_")[0] for note in _notes().glob("*")}
-        return bool(left) and not left.isdisjoint(map(_digest, task_vars["ansible_play_hosts"]))
-
-    def files_of(
-        self, masters: Mapping[str, Any], moving: Iterable[str], task_vars: Mapping[str, Any]
-    ) -> list[NodeFile]:
-        """Return the files on the play's hosts that ``moving`` masters will rewrite, or of which a copy was left.
-
-        ``masters`` is that key of ``topology_info``. An outage is not prolonged for the files.
-        """
-        views = {name: parse(MasterView, it) for name, it in masters.items()}
-        nodes = [
-            (name, node)
-            for name, view in views.items()
-            if not is_down(view)
-            for node in view.nodes
-            if node.config_file and node.process_id and not node.foreign
-        ]
-        inventory = Inventory(task_vars)
-        # Of several names of one machine, one that the play has not lost comes first.
-        names = dict.fromkeys([*task_vars["ansible_play_hosts"], *task_vars["ansible_play_hosts_all"]])
-        hosts: Mapping[str, Sequence[str]] = {it: addresses_of(inventory, it, self._templar) for it in names}
-        if not all(host_of(node.address, hosts) for _name, node in nodes):
-            groups, address_map = read_groups(views, hosts), self._task.args.get("address_map")
-            hosts = {**hosts, **hosts_found_indirectly(groups, hosts, (), address_map, look_up)}
-        files = (
-            (name, NodeFile(host_of(it.address, hosts), it.config_file, it.process_id, address=it.address))
-            for name, it in nodes
-        )
-        return [file for name, file in files if file.host and (name in moving or os.access(_note_of(file), os.F_OK))]
+        left = {mark.name.partition("_")[0] for mark in _marks().glob("*")}
+        return bool(left) and not left.isdisjoint(map(_digest, self._task_vars["ansible_play_hosts"]))
 
     @contextlib.contextmanager
-    def keeping(self, files: Sequence[NodeFile], task_vars: dict[str, Any]) -> Iterator[None]:
+    def around(self, changing: Collection[str] | None) -> Iterator[None]:
+        """Keep the files across a block that changes some masters or nodes.
+
+        ``changing`` has their names or addresses. It is ``None`` in an outage, which is not prolonged for the files.
+        """
+        topology = {}
+        if changing is not None and (changing or self.has_left_copies()):
+            options = {**self._action.deployment_options, "_salt": self._hosts.salt}
+            topology = self._action.run_with_options(options, "redis_ha.sentinel.topology_info", self._task_vars)
+        with self.keeping(
+            self._files_of(topology.get("masters") or {}, changing or ()), topology.get("_running") or {}
+        ):
+            yield
+
+    def _files_of(self, masters: Mapping[str, Any], changing: Collection[str]) -> list[NodeFile]:
+        """Return the files on the play's hosts that will be rewritten, or of which a copy was left."""
+        views = {name: view for name, it in masters.items() if not is_down(view := parse(MasterView, it))}
+        rows = ((name, node) for name, view in views.items() for node in view.nodes)
+        nodes = {it.address: (name, it) for name, it in rows if it.config_file and it.process_id and not it.foreign}
+        rewritten = [address for address, (name, _node) in nodes.items() if name in changing or address in changing]
+        hosts = self._hosts_of(views, [node for _name, node in nodes.values()]) if nodes else {}
+        files = [NodeFile(hosts[at], it.config_file, it.process_id, address=at) for at, (_name, it) in nodes.items()]
+        files = [it for it in files if it.host and (it.address in rewritten or os.access(_mark_of(it), os.F_OK))]
+        files = [it for it in files if self._is_at_its_node(it)]
+        if any(hosts.values()) and (others := set(rewritten) - {it.address for it in files}):
+            named = hosts_of(others, self._task_vars["ansible_play_hosts_all"], self._task_vars, self._action._templar)
+            where = abridged(sorted({named.get(it, it) for it in others}))
+            self._warnings.append((where, "the play does not log in, so any pending edits of redis.conf are erased"))
+        return files
+
+    def _hosts_of(self, views: Mapping[str, MasterView], nodes: Sequence[NodeRow]) -> dict[str, str]:
+        """Return the host of the play for each node's address; empty if it has none."""
+        inventory, variables = Inventory(self._task_vars), self._task_vars
+        # Of several names of one machine, one that the play has not lost comes first.
+        names = dict.fromkeys([*variables["ansible_play_hosts"], *variables["ansible_play_hosts_all"]])
+        hosts: Mapping[str, Sequence[str]] = {it: addresses_of(inventory, it, self._action._templar) for it in names}
+        if not all(host_of(node.address, hosts) for node in nodes):
+            groups, address_map = read_groups(views, hosts), self._action._task.args.get("address_map")
+            hosts = {**hosts, **hosts_found_indirectly(groups, hosts, (), address_map, look_up)}
+        return {node.address: host_of(node.address, hosts) for node in nodes}
+
+    def _is_at_its_node(self, file: NodeFile) -> bool:
+        """Return whether a login leads to a node's machine. With a local connection, this one must have its address."""
+        with contextlib.suppress(Exception):
+            if self._hosts.login(file.host)[0]._connection.transport == "local":
+                return _is_own_address(host_part(file.address))
+        return True
+
+    @contextlib.contextmanager
+    def keeping(self, files: Sequence[NodeFile], running: Result) -> Iterator[None]:
         """Keep the edits, owner and mode of these files across the block. A file that cannot be kept gets a warning."""
         for file in files:
             with contextlib.suppress(OSError):
-                _notes().mkdir(0o700, exist_ok=True)
-                _note_of(file).touch()
-        kept: dict[str, list[NodeFile]] = {"put_back_mode": [], "put_back_edits": []}
-        for file, answer in self._copy(files, task_vars).items():
+                _marks().mkdir(0o700, exist_ok=True)
+                _mark_of(file).touch()
+        kept: dict[NodeFile, Answer] = {}
+        for file, answer in self._copy(files, running).items():
             if answer.failure or file.path in answer.files.unreachable:
                 why = answer.failure or "it may be in a container's image, or another user's"
-                self._warn(file.host, f"a switchover may erase the pending edits, owner and mode of {file.path}: {why}")
-            if file.path not in answer.files.copied:
-                _forget(file)
+                self._warnings.append(
+                    (file.host, f"a switchover may erase the pending edits, owner and mode of {file.path}: {why}")
+                )
+            if file.path in answer.files.copied:
+                kept[file] = answer
             else:
-                kept["put_back_mode" if file.path in answer.files.unedited else "put_back_edits"].append(file)
+                _forget(file)
+        self._warn()
         try:
             yield
         except Exception:
             # Not after Ctrl-C: the module may still be changing roles, so the copies wait for the next run.
-            self._put_back(kept, task_vars)
+            self._put_back(kept, running)
             raise
-        self._put_back(kept, task_vars)
+        self._put_back(kept, running)
 
-    def _copy(self, files: Sequence[NodeFile], task_vars: dict[str, Any]) -> dict[NodeFile, Answer]:
+    def _copy(self, files: Sequence[NodeFile], running: Result) -> dict[NodeFile, Answer]:
         """Copy the files, and return each with its host's answer. A file in a container is returned with its mount."""
-        answers = self._run_script({"keep": files}, task_vars, 1)
+        lost = parse(Answer, {"msg": "the host has failed earlier in the play"})
+        reached = [it for it in files if it.host in self._task_vars["ansible_play_hosts"]]
+        answers = {it.host: lost for it in files} | {
+            it.item.host: it for it in self._hosts.copy(reached, running, "keep")
+        }
         missing = [it for it in files if it.path in answers[it.host].files.unreachable]
         mounted: dict[NodeFile, NodeFile] = {}
         for host in dict.fromkeys(it.host for it in missing):
-            with _noting_failure({}, host):
-                mounted |= self._in_mounts([it for it in missing if it.host == host], task_vars)
-        again = self._run_script({"keep": list(mounted.values())}, task_vars, 1)
+            with contextlib.suppress(Exception):
+                mounted |= self._in_mounts([it for it in missing if it.host == host])
+        again = {it.item.host: it for it in self._hosts.copy(list(mounted.values()), running, "keep")}
         return {mounted.get(it, it): (again if it in mounted else answers)[it.host] for it in files}
 
-    def _in_mounts(self, files: Sequence[NodeFile], task_vars: dict[str, Any]) -> dict[NodeFile, NodeFile]:
+    def _in_mounts(self, files: Sequence[NodeFile]) -> dict[NodeFile, NodeFile]:
         """Ask a host that has just answered where it has those of its ``files`` that containers have mounted."""
-        action, variables = self._login(files[0].host, task_vars)
+        action, variables = self._hosts.login(files[0].host)
         asked = {"look": {"pids": [str(it.pid) for it in files]}}
         try:
             facts = action._execute_module("redis_ha.sentinel.ask_host", asked, task_vars=variables).get("facts")
@@ -141,59 +167,39 @@ class OwnFilesAction(LiveAction):
         found = ((it, mounts[it.address]) for it in files if it.address in mounts)
         return {it: replace(it, path=mount.file, in_container=mount.in_container) for it, mount in found}
 
-    def _put_back(self, kept: Mapping[str, Sequence[NodeFile]], task_vars: dict[str, Any]) -> None:
-        for host, answer in self._run_script(kept, task_vars, _PATIENCE_AFTERWARDS).items():
-            files = [file for them in kept.values() for file in them if file.host == host]
-            if answer.rc is None:
-                paths = ", ".join(file.path for file in files)
-                self._warn(host, f"the next run will restore the pending edits of {paths}: {answer.failure}")
+    def _put_back(self, kept: Mapping[NodeFile, Answer], running: Result) -> None:
+        """Leave the rewrite of each file that had no pending edit, restore the others, and name what stays unsaved."""
+        self._hosts.timeouts = _PATIENCE_AFTERWARDS
+        unedited = [
+            it for it, answer in kept.items() if it.path in answer.files.unedited or answer.comparison(it).is_unedited
+        ]
+        found = {it.address: answer.comparison(it) for it, answer in kept.items()}
+        # Only a node on which somebody has set a value can have an unsaved one. Its rewrite shows all of them.
+        was_set = [
+            it for it in kept if running.get(it.address, {}).get("may_have_set_users") and not found[it.address].fault
+        ]
+        found |= self._hosts.compare((it for it in was_set if it not in unedited), running, False, of_copy=True)
+        answers = self._hosts.run_script({it: "put_back_mode" if it in unedited else "put_back" for it in kept})
+        lost = {it.item.host for it in answers if it.rc is None}
+        found |= self._hosts.compare((it for it in was_set if it in unedited and it.host not in lost), running, True)
+        self._warnings += [(it.item.host, it.failure) for it in answers if it.failure and it.item.host not in lost]
+        failures = {it.item.host: it.failure for it in answers}
+        for file in kept:
+            if file.host in lost:
+                self._warnings.append(
+                    (file.host, f"the next run will restore the pending edits of {file.path}: {failures[file.host]}")
+                )
                 continue
-            if answer.failure:
-                self._warn(host, answer.failure)
-            for file in files:
+            if not failures[file.host]:
                 _forget(file)
+            if not (file in unedited and found[file.address].fault):
+                self._warnings += [(file.host, it) for it in only_in_memory(file.path, found[file.address])]
+        self._warn()
 
-    def _warn(self, host: str, text: str) -> None:
-        self._display.warning(printable(f"On {host}, {text}"))
-
-    def _run_script(
-        self, by_action: Mapping[str, Sequence[NodeFile]], task_vars: dict[str, Any], timeouts: int
-    ) -> dict[str, Answer]:
-        """Run the script's actions on all their hosts at once, and return each host's answer. Raise nothing."""
-        arguments: dict[str, list[str]] = {}
-        for call in (call for action, files in by_action.items() for call in script_calls(action, files)):
-            arguments.setdefault(call["host"], []).append(call["arguments"])
-        results: dict[str, dict[str, Any]] = {}
-        waits = []
-        for host, calls in arguments.items():
-            with _noting_failure(results, host):
-                if host not in task_vars["ansible_play_hosts"]:
-                    raise ConnectionError("the host has failed earlier in the play")
-                action = self._login(host, task_vars)[0]
-                is_ssh, execute = action._connection.transport == "ssh", action._low_level_execute_command
-                timeout_s = float(action._connection.get_option("timeout") if is_ssh else self._play_context.timeout)
-                # A login cannot be cancelled, and a ThreadPoolExecutor would wait for it when the process ends.
-                thread = threading.Thread(target=_run_calls, args=(execute, calls, results, host), daemon=True)
-                thread.start()
-                waits.append((thread, time.monotonic() + timeouts * timeout_s))
-        for thread, deadline_s in waits:
-            thread.join(max(0.0, deadline_s - time.monotonic()))
-        return {
-            host: parse(Answer, results.get(host, {"msg": "the host did not answer in time"})) for host in arguments
-        }
-
-    def _login(self, host: str, task_vars: dict[str, Any]) -> tuple[Any, dict[str, Any]]:
-        """Return a copy of this action that runs on a host with ``become``, and the variables of its task."""
-        action = copy.copy(self)
-        action._task = task = self._task.copy()
-        task.delegate_to = host
-        own = Inventory(task_vars).variables(host, play=play_of(self._task), task=self._task)
-        variables = {**task_vars, "ansible_delegated_vars": {host: own}}
-        action._connection = connect(task, self._templar, variables, self._play_context, becomes=True)
-        if action._connection.transport == "local":
-            # Otherwise a password for become makes the input a terminal, and the script is never sent.
-            action._connection.set_option("pipelining", True)
-        return action, variables
+    def _warn(self) -> None:
+        for text, hosts in grouped(self._warnings).items():
+            self._action._display.warning(printable(f"On {abridged(dict.fromkeys(hosts))}, {text}"))
+        self._warnings.clear()
 
 
 def is_down(view: MasterView) -> bool:
@@ -201,39 +207,29 @@ def is_down(view: MasterView) -> bool:
     return any(node.address == view.master and not node.run_id for node in view.nodes)
 
 
-def _run_calls(
-    execute: Callable[..., Any], calls: Sequence[str], results: dict[str, dict[str, Any]], host: str
-) -> None:
-    with _noting_failure(results, host):
-        script = _SCRIPT.read_bytes()
-        # With ssh -tt, the input is a terminal. It has no end, and the shell would mix its prompts into the answer.
-        shell = f"head -c {len(script)} | RUN_AGE_S={run_age_s()} /bin/sh -s --"
-        done = [execute(f"{shell} {it}", in_data=script) for it in calls]
-        said = {stream: "".join(it[stream] for it in done) for stream in ("stdout", "stderr")}
-        results[host] = {"rc": max(abs(it["rc"]) for it in done), **said}
-
-
-@contextlib.contextmanager
-def _noting_failure(results: dict[str, dict[str, Any]], host: str) -> Iterator[None]:
+def _is_own_address(host: str) -> bool:
     try:
-        yield
-    except Exception as error:  # noqa: BLE001 - connection plugins raise what they like, and none may stop a switchover
-        results[host] = {"msg": str(error).strip().rpartition("\n")[2][-300:]}
+        family, kind, _protocol, _name, address = socket.getaddrinfo(host, 0, type=socket.SOCK_STREAM)[0]
+        with socket.socket(family, kind) as probe:
+            probe.bind(address)
+    except OSError:
+        return False
+    return True
 
 
-def _notes() -> Path:
+def _marks() -> Path:
     """Return the folder with an empty file for each copy, so that a rerun which moves nothing knows where to log in."""
     return Path(constants.ANSIBLE_HOME, "redis_ha_copies")
 
 
-def _note_of(file: NodeFile) -> Path:
+def _mark_of(file: NodeFile) -> Path:
     reported = file.in_container.partition(" ")[2] or file.path
-    return _notes() / f"{_digest(file.host)}_{_digest(reported)}"
+    return _marks() / f"{_digest(file.host)}_{_digest(reported)}"
 
 
 def _forget(file: NodeFile) -> None:
     with contextlib.suppress(OSError):
-        _note_of(file).unlink()
+        _mark_of(file).unlink()
 
 
 def _digest(text: str) -> str:

@@ -72,13 +72,9 @@ class OwnHostAction(WindowAction):
         answer = self._ask_host(settings, parse(Look, {}))
         if self.start["is_maintained"]:
             answer |= self._look_first(settings, parse(Look, {**settings, **answer}))
-        # The role needs these two to reach the host's redis.conf from the play of another host.
-        login = {"address": self._play_context.remote_addr}
-        login |= {"has_tty": answer["facts"]["tty"]} if answer["has_answered"] else {}
         return {
             **settings,
             **answer,
-            **login,
             "is_local": self._connection.transport == "local",
             "is_job": bool(self.awx_variable("job_id")),
         }
@@ -103,7 +99,7 @@ class OwnHostAction(WindowAction):
         owners = [it.unit for it in look.containers.values() if it.unit in services]
         if needs_reload(look, services) and (cause := self._reload(*owners)):
             return {"failed": True, "msg": f"{cause} No server was stopped."}
-        units = sorted(set(look.facts.within.values()))
+        units = look.facts.units_of_servers
         # Those that run now were not stopped by the user's tasks.
         dependents = (*self.value_of("__rolling_old_dependents"), *dependents_of(look, services))
         told = Restart(str(self.start["began_s"]), False, {}, {}, tuple(dict.fromkeys(dependents)))
@@ -210,7 +206,7 @@ class OwnHostAction(WindowAction):
         self, name: str, arguments: Result, environment: Result | None = None, is_trial: bool = False, **attributes: Any
     ) -> dict[str, Any]:
         """Run another action plugin in place of this task, and return its result even if it fails."""
-        task = self._task.copy()
+        task = self._task.copy(exclude_tasks=True)
         task.action, task.args = name, dict(arguments)
         task.check_mode = task.check_mode or is_trial
         task.environment = [*(task.environment or ()), dict(environment)] if environment else task.environment

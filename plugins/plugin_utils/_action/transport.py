@@ -40,9 +40,7 @@ def connect(task: Any, templar: Any, task_vars: dict[str, Any], previous: Any, b
     context = PlayContext(play_of(task), passwords, previous.connection_lockfd)
     context = context.set_task_and_variable_override(task, task_vars, templar)
     context.remote_addr = evaluate(templar, host_vars.get("ansible_host")) or task.delegate_to
-    # ansible-core 2.22 overwrites the task's keyword with the connection in use, which may be the controller's.
-    of_the_play = task._parent.connection
-    context.connection = evaluate(templar, host_vars.get("ansible_connection")) or evaluate(templar, of_the_play)
+    context.connection = evaluate(templar, host_vars.get("ansible_connection")) or evaluate(templar, _inherited(task))
     connection, _found = loader.connection_loader.get_with_context(
         context.connection, context, new_stdin=None, task_uuid=task._uuid, ansible_playbook_pid=str(os.getppid())
     )
@@ -67,6 +65,18 @@ def connect(task: Any, templar: Any, task_vars: dict[str, Any], previous: Any, b
         # Mitogen's connections read the variables themselves.
         connection.on_action_run(task_vars, task.delegate_to, task.get_loader().get_basedir())
     return connection
+
+
+def _inherited(task: Any) -> Any:
+    """Return the keyword ``connection`` that a task has from its blocks or its play.
+
+    ansible-core 2.22 overwrites the task's own with the connection in use, and the block of a running task shows "ssh"
+    in place of what it inherits.
+    """
+    parent = task._parent
+    while parent is not None and not isinstance(vars(parent).get("_connection"), str):
+        parent = parent._parent
+    return (parent or play_of(task)).connection
 
 
 def _plugin_variables(kind: str, plugin: Any, templar: Any, host_vars: Mapping[str, Any]) -> dict[str, Any]:

@@ -1,14 +1,13 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Finds the play of a task, how it runs its hosts, and for how long Ansible has run.
+"""Finds the play of a task, and how it runs its hosts.
 
 This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
-import logging
 from collections.abc import Mapping
 from typing import Any
 
@@ -35,8 +34,3 @@ def runs_freely(task: Any, task_vars: Mapping[str, Any]) -> bool:
         max(1, int(size[:-1]) * hosts // 100) if size.endswith("%") else int(size) for size in map(str, play.serial)
     ]
     return set(sizes) != {1}
-
-
-def run_age_s() -> float:
-    """Return how long ago Ansible was started. It loads ``logging`` at once, and each task is a fork of it."""
-    return round(logging.makeLogRecord({}).relativeCreated / 1000, 2)

@@ -94,6 +94,12 @@ class Topology(TaskResult):
 
     masters: Mapping[str, MasterView]
 
+    @property
+    def running(self) -> Result:
+        """What the servers run, by address, if the module was asked for that."""
+        found: Result = self.raw.get("_running") or {}
+        return found
+
 
 @dataclass(frozen=True)
 class Check:

@@ -9,6 +9,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from ...module_utils._model.notes import (
+    FULL_DISK_REMEDY,
     IF_LOADMODULE,
     UNWRITABLE_REMEDY,
     has_only_saved_roles,
@@ -198,11 +199,11 @@ def _incomplete(run: ParsedRun) -> tuple[str, str]:
     moved = f"{_subject(run)} was moved{_from_to(run)}" if run.moved else f"{_subject(run)} was not moved"
     if not run.seen.unwritable:
         return BAD, f"{moved}, and something is left to do."
-    more = "" if run.remedy == UNWRITABLE_REMEDY else " More is left to do."
+    more = "" if run.remedy in (UNWRITABLE_REMEDY, FULL_DISK_REMEDY) else " More is left to do."
+    how = "Use rewrite_config=false if the file is read-only on purpose. Otherwise make it writable"
     return BAD, (
         f"{moved}, but {count(len(run.seen.unwritable), 'node')} cannot rewrite redis.conf, so a restart may bring "
-        "back the old roles. Use rewrite_config=false if the file is read-only on purpose. Otherwise make it "
-        f"writable. {IF_LOADMODULE}.{more}"
+        f"back the old roles. {'Free some space on its disk' if FULL_DISK_REMEDY in run.remedy else how}. {IF_LOADMODULE}.{more}"
     )
 
 

@@ -27,7 +27,7 @@ def wrong_units(commands: Mapping[str, str], pid: int, host: str, facts: Facts) 
     if not causes:
         return ""
     finding = f"On {host}, {' and '.join(dict.fromkeys(causes.values()))}."
-    own = facts.own.get(str(pid), "")
+    own = facts.of(pid).own_unit
     if not own:
         return f"{finding} Set {' and '.join(causes)} to act on the master alone, which reports the PID {pid or '?'}."
     values = (f"-e \"{name}='{commands[name].rpartition(' ')[0]} {own}'\"" for name in causes)
@@ -42,7 +42,7 @@ def _may_start_a_helper(command: str, commands: Iterable[str], facts: Facts) -> 
 
 
 def _why_it_misses(command: str, pid: int, facts: Facts) -> str:
-    unit, within = unit_of(command), facts.within.get(str(pid), "")
+    unit, within = unit_of(command), facts.of(pid).unit
     if not unit or (within and within == facts.unit.get(unit, "")):
         return ""
     if not facts.systemd:
@@ -58,4 +58,4 @@ def _why_it_misses(command: str, pid: int, facts: Facts) -> str:
 def hits_another_server(commands: Iterable[str], pid: int, facts: Facts) -> bool:
     """Return whether a command would stop or signal a unit that runs another server, and not the master."""
     units = (unit_of(command) for command in commands if not command.startswith("systemctl start"))
-    return bool(pid) and any(it in facts.other and facts.unit.get(it) != facts.within.get(str(pid)) for it in units)
+    return bool(pid) and any(it in facts.other and facts.unit.get(it) != facts.of(pid).unit for it in units)

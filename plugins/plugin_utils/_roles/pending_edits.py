@@ -1,11 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Builds the calls of roles/window/files/redis_ha_pending_edits.sh, and parses their output.
+"""The calls of roles/window/files/redis_ha_pending_edits.sh, and what the hosts answer about the nodes' files.
 
 A pending edit is a change to redis.conf that the server has not loaded yet. A switchover runs CONFIG REWRITE, which
-would erase it, so the script copies the file first and restores it afterwards. roles/window/tasks/redis_ha_edits.yml
-makes the calls.
+would erase it, so the script copies the file first and restores it afterwards. _action/host_files.py makes the calls.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -13,24 +12,23 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import functools
-import shlex
-from collections.abc import Iterable
-from dataclasses import dataclass, replace
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Protocol
 
-from ...module_utils._model.abridged import abridged
-from .._common.results import NOT_KNOWN_WHY
+from .._common.results import NOT_KNOWN_WHY, Result
 from .._records.parser import Message, parse_lines
 
 
 @dataclass(frozen=True)
 class NodeFile:
-    """A node's redis.conf, at ``path`` on the inventory's ``host``.
+    """A node's redis.conf, or a Sentinel's file, at ``path`` on the inventory's ``host``.
 
     Attributes:
         pid: The process of the node, as the node reports it.
         in_container: ``ENGINE/NAME PATH``, if the node runs in a container and sees the file there as ``PATH``.
         master: The address to write into the file as ``replicaof``. If it is empty, the file keeps the saved role.
-        address: The node's own address, where its container has yet to be found.
+        address: The server's own address.
     """
 
     host: str
@@ -39,28 +37,29 @@ class NodeFile:
     in_container: str = ""
     master: str = ""
     address: str = ""
+    is_sentinel: bool = False
 
 
 @dataclass(frozen=True)
 class Call:
-    """The host and arguments for one run of the script that protects redis.conf edits from CONFIG REWRITE."""
+    """The host on which the script has run, and its action for the first file."""
 
     host: str
     action: str
-    arguments: str
 
 
 @dataclass(frozen=True)
 class Files:
-    """The paths that the script has printed. In ``kept`` each follows its checksum, and in ``overridden`` a setting.
+    """The paths that the script has printed.
 
+    ``kept`` has the files that it can copy, and ``left`` those that a node has rewritten since a killed run copied them.
     ``can_save`` and ``cannot_save`` have the files of the nodes that may, or may not, write to their ``dir``.
     ``unedited`` has those that have not changed since their nodes started.
     """
 
     kept: tuple[str, ...]
-    overridden: tuple[str, ...]
     copied: tuple[str, ...]
+    left: tuple[str, ...]
     read_only: tuple[str, ...]
     lendable: tuple[str, ...]
     lent: tuple[str, ...]
@@ -69,11 +68,46 @@ class Files:
     can_save: tuple[str, ...]
     cannot_save: tuple[str, ...]
     unedited: tuple[str, ...]
+    written: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class Difference:
+    """A setting that a restart would change. module_utils/_host/comparison.py has the fields and the kinds."""
+
+    name: str
+    kind: str
+    runs: str
+    saved: str
+
+
+@dataclass(frozen=True)
+class Comparison:
+    """How a server differs from its files.
+
+    Attributes:
+        fault: Why they were not compared.
+        is_unedited: Whether the node's redis.conf is known to have no pending edit.
+        may_rewrite: Whether nothing shows that the node could not start from a rewrite of that file.
+        has_command_line: Whether its unit or container shows all options that override the file.
+        shadowed: The settings of included files that an earlier rewrite has overridden in the main file.
+        verdict: The script's action for the copy that a killed run has left.
+    """
+
+    fault: str = ""
+    is_sentinel: bool = False
+    differences: tuple[Difference, ...] = ()
+    is_unedited: bool = False
+    may_rewrite: bool = False
+    has_aclfile: bool = False
+    has_command_line: bool = False
+    shadowed: tuple[str, ...] = ()
+    verdict: str = ""
 
 
 @dataclass(frozen=True)
 class Answer:
-    """The result on one host of the script that protects redis.conf edits from CONFIG REWRITE.
+    """The result of the script on one host, and the ``comparisons`` of its servers, by address.
 
     ``rc`` is ``None`` if the host was unreachable or become failed. ``has_own_tasks`` says that the user's tasks
     maintain the host. They may compare the file with their own, and restart the node for our lines, so none is lent.
@@ -85,48 +119,50 @@ class Answer:
     stderr: str
     msg: Message
     has_own_tasks: bool = False
-
-    @property
-    def where(self) -> str:
-        """Return the host's name for a message, or ``all hosts`` if the whole loop failed."""
-        return self.item.host or "all hosts"
+    comparisons: Mapping[str, Comparison] = field(default_factory=dict)
 
     @functools.cached_property
     def files(self) -> Files:
         files = parse_lines(Files, self.stdout)
         return replace(files, lendable=()) if self.has_own_tasks else files
 
-    @property
-    def checksums(self) -> dict[str, str]:
-        """The files whose edits can be kept, each with the checksum of its settings."""
-        return {file: checksum for checksum, _space, file in (it.partition(" ") for it in self.files.kept)}
+    def has_seen(self, file: NodeFile) -> bool:
+        """Return whether the host has answered, and the script has not missed this file."""
+        return not self.failure and (file.path not in self.files.unreachable or file.path in self.files.read_only)
+
+    def comparison(self, file: NodeFile) -> Comparison:
+        return self.comparisons.get(file.address, Comparison())
 
     @property
     def failure(self) -> str:
-        said = [
-            line for line in f"{self.stdout}\n{self.stderr}".splitlines() if not line.startswith(("written ", "lent "))
-        ]
-        return "" if self.rc == 0 else " ".join(" ".join(said).split()) or self.msg.strip() or NOT_KNOWN_WHY
+        lines = f"{self.stdout}\n{self.stderr}".splitlines()
+        said = " ".join(it for it in lines if it.partition(" ")[0] not in Files.__annotations__)
+        if "No space left on device" in said:
+            said += ". Free some space on the disk that has that file"
+        return "" if self.rc == 0 else " ".join(said.split()) or self.msg.strip() or NOT_KNOWN_WHY
 
 
-def script_calls(action: str, files: Iterable[NodeFile]) -> list[dict[str, str]]:
-    """Build one call of the script for each host that has some of the ``files``.
+class Hosts(Protocol):
+    """What _action/host_files.py does on the hosts. ``running`` is the key ``_running`` of topology_info."""
 
-    ``action`` is ``look`` (inspect the files), ``copy`` (back them up), ``put_back`` (restore them), or ``set_role``
-    (both, if nothing happens between). In a user's own play it is ``keep``, and afterwards ``put_back_mode`` for the
-    unedited files and ``put_back_edits`` for the others. These leave the rewritten content if it has erased no edit.
-    """
+    def look(self, files: Sequence[NodeFile], running: Result, writes_note: bool = False) -> list[Answer]: ...
+
+    def copy(self, files: Sequence[NodeFile], running: Result) -> list[Answer]: ...
+
+    def run_script(self, actions: Mapping[NodeFile, str]) -> list[Answer]: ...
+
+
+def script_arguments(actions: Mapping[NodeFile, str]) -> dict[str, list[str]]:
+    """Return the arguments of the script for each host that has a node's file. The script lists its actions."""
     words: dict[str, list[str]] = {}
-    for file in files:
+    for file, action in actions.items():
         host, _colon, port = file.master.rpartition(":")
         master = f"{host.strip('[]')} {port}" if host else ""
-        words.setdefault(file.host, [action]).extend([file.path, file.in_container or str(file.pid), master])
-    return [
-        {"host": host, "action": action, "arguments": shlex.join(them), "files": abridged(them[1::3])}
-        for host, them in words.items()
-    ]
+        if not file.is_sentinel:
+            words.setdefault(file.host, []).extend([action, file.path, file.in_container or str(file.pid), master])
+    return words
 
 
 def failures(answers: Iterable[Answer]) -> str:
-    """Say which files could not be copied or restored. A look that has failed leaves nothing to mend."""
-    return "; ".join(f"{it.where}: {it.failure}" for it in answers if it.failure and it.item.action != "look")
+    """Say which files could not be copied or restored."""
+    return "; ".join(f"{it.item.host}: {it.failure}" for it in answers if it.failure)

@@ -21,6 +21,8 @@
 - name: Move the masters back, and record the moves
   module_defaults:
     group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
+  vars:
+    __rolling_files: {files: "{{ __rolling_give_back.files }}", sentinels: "{{ __rolling_progress.sentinels }}"}
   block:
     - name: Query the Sentinels and the nodes
       redis_ha.sentinel.topology_info:
@@ -29,10 +31,10 @@
       register: __rolling_topology
 
     - name: Copy the nodes' files
-      ansible.builtin.include_tasks: redis_ha_give_back_edits.yml
-      vars:
-        __rolling_calls: "{{ __rolling_give_back['copy'] }}"
-        __rolling_action: copy
+      redis_ha.sentinel.rolling_steps:
+        steps: [copy_files]
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+      become: false
 
     # An earlier run was interrupted while it moved these masters. A move that is half done may have left no master that
     # takes writes.
@@ -96,8 +98,8 @@
         __rolling_has_stored_intent: "{{ __rolling_intent.changed | default(false) }}"
 
     - name: Put the nodes' files back
-      ansible.builtin.include_tasks: redis_ha_give_back_edits.yml
-      vars:
-        __rolling_calls: "{{ __rolling_give_back.put_back }}"
-        __rolling_action: put_back
+      redis_ha.sentinel.rolling_steps:
+        steps: [put_back_files]
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+      become: false
       when: __rolling_topology.masters is defined

@@ -23,9 +23,14 @@
     group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
   block:
     - name: Finish what an interrupted run has left
-      ansible.builtin.include_tasks: redis_ha_finish.yml
+      redis_ha.sentinel.rolling_steps:
+        steps: [copy_to_finish, finish, put_back]
+      throttle: 1
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+      become: false
       when: inventory_hostname in __rolling_plan.interrupted
 
+    # This also copies redis.conf. A switchover rewrites it, which would erase the edits that are waiting for the restart.
     - name: Check that the deployment can do without the host
       redis_ha.sentinel.rolling_steps:
         steps: [check, copy_without_hook]
@@ -40,29 +45,11 @@
         __rolling_stage: before
       when: __rolling_options.before_tasks | length > 0
 
-    # A switchover rewrites redis.conf, which would erase the edits that are waiting for the restart.
-    - name: Copy redis.conf, or only make sure that it names the master
-      ansible.builtin.import_tasks: redis_ha_edits.yml
-      vars:
-        __rolling_action: copy_or_set_role
-
     # Sentinel promotes a cordoned node last. If the run stops, the cordon stays.
+    # This also restores redis.conf, waits for any append-only file that is being rewritten, and starts to watch the nodes.
     - name: "{{ 'Cordon the host, and move any master off it' if __rolling_options.cordon | default(false) else 'Move any master off the host' }}"
       redis_ha.sentinel.rolling_steps:
-        steps: [drain, put_back_with_role]
-      throttle: 1
-      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
-      become: false
-      register: __rolling_visit
-
-    - name: Restore redis.conf from its copy, with the node's new role
-      ansible.builtin.import_tasks: redis_ha_edits.yml
-      vars:
-        __rolling_action: put_back
-
-    - name: Wait for any append-only file that is being rewritten, and start to watch the nodes
-      redis_ha.sentinel.rolling_steps:
-        steps: [wait_for_aof, watch]
+        steps: [drain, put_back_with_role, wait_for_aof, watch]
       throttle: 1
       delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
@@ -90,27 +77,10 @@
         __rolling_stage: after
       when: __rolling_visit.is_late or __rolling_has_containers or __rolling_options.after_tasks | length > 0
 
-    - name: Note which servers were restarted, and check that the replicas can take over
+    # This also lifts the run's cordon, and takes out the role that the run has lent to a read-only redis.conf.
+    - name: Compare the servers with what they were, and record the host as done
       redis_ha.sentinel.rolling_steps:
-        steps: [prove, check_takeover, copy_to_uncordon]
-      throttle: 1
-      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
-      become: false
-      register: __rolling_visit
-
-    - name: Look at each node's dir, and copy redis.conf if there is something to undo
-      ansible.builtin.import_tasks: redis_ha_edits.yml
-      vars:
-        __rolling_action: look_or_copy
-
-    # If the node may not write its redis.conf, the run has written the node's role there for the restart.
-    - name: Lift the run's cordon, and restore a read-only redis.conf
-      ansible.builtin.include_tasks: redis_ha_uncordon.yml
-      when: __rolling_visit.has_cleanup
-
-    - name: Record the host as done
-      redis_ha.sentinel.rolling_steps:
-        steps: [check_folders, release]
+        steps: [prove, restore_sentinel_edits, check_folders, check_takeover, copy_to_uncordon, uncordon, put_back, release]
       throttle: 1
       delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
@@ -120,11 +90,6 @@
       redis_ha.sentinel.keep:
         value: "{{ ansible_failed_result }}"
       register: __rolling_failure
-
-    - name: Restore redis.conf, if a copy is left
-      ansible.builtin.import_tasks: redis_ha_edits.yml
-      vars:
-        __rolling_action: put_back
 
     # A node that took a write as a second master is held. It saves here, "explain" copies its file, and "stop" ends the hold.
     - name: Let any held node save its data

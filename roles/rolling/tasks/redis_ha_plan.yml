@@ -9,11 +9,14 @@
   ignore_unreachable: false
   block:
     - name: Look at the nodes' files
-      ansible.builtin.import_tasks: redis_ha_edits.yml
+      redis_ha.sentinel.rolling_steps:
+        steps: [look_at_files]
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+      become: false
       vars:
         # Only the look at the hosts has shown which files are mounted into containers.
-        __rolling_calls: "{{ (__rolling_asked | combine(__rolling_looks, {'answers': []}) | redis_ha.sentinel.decide('rolling_plan')).calls }}"
-        __rolling_action: look
+        __rolling_files: "{{ __rolling_asked | combine(__rolling_looks, {'answers': []}) | redis_ha.sentinel.decide('rolling_plan') }}"
+      register: __rolling_seen_files
 
     - name: Save the plan
       redis_ha.sentinel.keep:

@@ -52,7 +52,7 @@ __rolling_asked:
 # What the plan has then seen on the hosts.
 __rolling_looks:
   looks: "{{ dict(rolling_plan.hosts | zip(rolling_plan.hosts | map('extract', hostvars) | map(attribute='__rolling_host', default={}))) }}"
-  answers: "{{ __rolling_answers }}"
+  answers: "{{ __rolling_seen_files.answers | default([]) }}"
 # The plan, as the hosts read it.
 __rolling_plan: "{{ hostvars[__rolling_start.planner | default(inventory_hostname)].rolling_plan | default({}) }}"
 __rolling_servers:
@@ -61,11 +61,6 @@ __rolling_servers:
 __rolling_old_dependents: "{{ __rolling_plan.state.dependents[inventory_hostname] | default([]) }}"
 __rolling_has_containers: "{{ __rolling_host.facts.container | default([]) | length > 0 }}"
 __rolling_old_versions: "{{ __rolling_plan.state.packages[inventory_hostname] | default({}) }}"
-
-# The calls of redis_ha_pending_edits.sh that the last step has asked for.
-__rolling_calls: "{{ __rolling_visit.calls | default([]) }}"
-# Up to ansible-core 2.18, a become failure on one host ends the whole loop. Its error then counts for all hosts.
-__rolling_answers: "{{ __window_edits.results | default([{'msg': __window_edits.msg | default('')}] if __window_edits.failed | default(false) else []) }}"
 
 # What is known about a batch of hosts before its first step.
 __rolling_batch:
@@ -88,14 +83,6 @@ __rolling_maintenance_file: >-
   {{ __rolling_hooks.files.maintenance_tasks if __rolling_options.maintenance_tasks | default('') in ['restart', 'reboot', 'upgrade']
      else 'redis_ha_hook.yml' }}
 
-# The names of the task in redis_ha_edits.yml.
-__rolling_edit_names:
-  look: Look at each node's redis.conf
-  copy: Copy redis.conf, because saving a role would erase pending edits
-  put_back: Restore redis.conf from its copy, with the node's new role
-  look_or_copy: Check that each node may still write to its dir
-  copy_or_set_role: Copy redis.conf before a switchover, or else make sure that it names the master
-
 # The state and the results for the tasks that run after the last host.
 __rolling_seen_at_the_end:
   state: "{{ __rolling_state }}"
@@ -105,7 +92,6 @@ __rolling_seen_at_the_end:
   hosts: "{{ hostvars | redis_ha.sentinel.host_addresses | combine(rolling_plan.resolved | default({})) }}"
   shared: "{{ hostvars | redis_ha.sentinel.host_addresses(shared=true) }}"
   edits: "{{ rolling_plan.edits | default({}) }}"
-  answers: "{{ __rolling_answers }}"
   moved: "{{ move_back_result | default({}) }}"
 __rolling_give_back: "{{ __rolling_seen_at_the_end | redis_ha.sentinel.decide('rolling_give_back') }}"
 __rolling_ended: "{{ __rolling_state | redis_ha.sentinel.decide('rolling_end', __rolling_now, __rolling_end_failure | length > 0) }}"

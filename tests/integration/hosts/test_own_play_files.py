@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 
 import pytest
 
@@ -42,6 +43,10 @@ def setting(site, host, name):
     return site.command(host, 6379, "CONFIG", "GET", name)[1]
 
 
+def left_behind(host, folder):
+    return host.run(f"find {folder} -name '*.redis_ha_*' ! -name '*.redis_ha_note'")
+
+
 def saved_master(host):
     lines = [it.split() for it in host.read(FILE).splitlines() if it.lower().startswith("replicaof ")]
     return lines[-1][1] if lines else host.address
@@ -66,7 +71,7 @@ def test_play_that_restarts_each_host_ends_with_the_new_values_and_the_right_rol
         for host in site.hosts:
             assert (setting(site, host, "maxclients"), saved_master(host)) == ("777", master.address), host
             assert host.run(f"stat -c %U:%G:%a {FILE}").strip() == "root:redis:660"
-            assert "redis_ha" not in host.run("ls /etc/redis")
+            assert left_behind(host, "/etc/redis") == ""
         master.run("systemctl kill -s STOP redis-server")
         wait_until(lambda: site.master() is not master, "Sentinel's failover")
 
@@ -75,12 +80,14 @@ def test_drain_and_move_back_keep_edits_and_still_save_run_time_values_of_unedit
     with Site(workspace) as site:
         for host in site.hosts:
             site.command(host, 6379, "CONFIG", "SET", "maxclients", "888")
-        site.b.run(f"chmod 600 {FILE}")
+        site.b.run(f"chmod 600 {FILE}; systemctl restart redis-server")
+        site.wait_until_healthy()
+        site.command(site.b, 6379, "CONFIG", "SET", "maxclients", "888")
         site.c.run(f"echo 'timeout 555' >>{FILE}")
         # As for sudo's requiretty. The script then arrives through a terminal.
         site.inventory.write_text(site.inventory.read_text().replace("redis-c ", "redis-c ansible_ssh_extra_args=-tt "))
 
-        run(
+        said = run(
             site,
             only_on(site.a, role("drain", drain_hosts=[site.a.name])),
             only_on(site.a, role("move_back", move_back_targets={"mymaster": f"{site.a.address}:6379"})),
@@ -89,6 +96,7 @@ def test_drain_and_move_back_keep_edits_and_still_save_run_time_values_of_unedit
         assert [saved_master(host) for host in site.hosts] == [site.master().address] * 3 == [site.a.address] * 3
         assert ["\nmaxclients 888" in host.read(FILE) for host in site.hosts] == [True, True, False]
         assert ("\ntimeout 555" in site.c.read(FILE), site.b.run(f"stat -c %a {FILE}").strip()) == (True, "600")
+        assert re.findall(r"On (\S+), the node differs.*? (maxclients 888)", said) == [("redis-c", "maxclients 888")]
 
 
 def test_edits_in_the_mounts_of_containers_are_kept_also_behind_an_address_map(workspace):
@@ -114,7 +122,7 @@ def test_edits_in_the_mounts_of_containers_are_kept_also_behind_an_address_map(w
             "777",
         )
         assert ["\nmaxclients 777" in host.read(NODE.config_file) for host in site.hosts] == [True] * 3
-        assert not [host for host in site.hosts if "redis_ha" in host.run("ls /srv/node")]
+        assert not [host for host in site.hosts if left_behind(host, "/srv/node")]
 
 
 def test_hosts_that_do_not_answer_or_refuse_become_are_named_once_and_stop_no_switchover(workspace):

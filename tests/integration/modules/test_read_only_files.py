@@ -130,9 +130,9 @@ def test_rolling_maintenance_keeps_a_role_in_a_file_that_the_node_cannot_change_
             )
 
         assert {f"read_only {node.config_path}", f"lendable {node.config_path}"} <= set(call("look").splitlines())
-        call("set_role", "192.0.2.22 6379")
+        call("copy"), call("put_back", "192.0.2.22 6379")
         comment, role = node.config_path.read_text().removeprefix(before).splitlines()
         assert (comment[0], role) == ("#", "REPLICAOF 192.0.2.22 6379")
-        call("set_role")
+        call("copy"), call("put_back")
         assert node.config_path.read_text() == before
         assert list(node.config_path.parent.iterdir()) == [node.config_path]

@@ -19,6 +19,7 @@ from lab.checkout import CHECKOUT
 from lab.clients.recorder import Access, Recorder
 from lab.runners.manual_pages import code_blocks, replace_example_addresses
 from lab.runners.playbooks import PlaybookRun, Workspace
+from lab.servers.files import left_behind
 from lab.sites.host_maintenance import DowntimeTracker, Restarter, managed_inventory, shorten_sentinel_info_period
 from lab.sites.local_example import LocalExample, assert_nothing_is_lost
 
@@ -72,7 +73,7 @@ def test_documented_play_changes_setting_on_all_nodes_without_losing_writes(
             assert_nothing_is_lost(recorder, three)
         assert [node.command("INFO", "memory")["maxmemory"] for node in three.nodes()] == [2 * 2**30] * 3
         assert three.nodes()[0].config_path.stat().st_mode & 0o777 == 0o640
-        assert list(three.folder.glob("*.redis_ha_*")) == []
+        assert left_behind(three.folder) == []
         assert "cannot keep pending edits" not in run.stdout
         assert "a-secret-of-the-file" not in str(run.events)
         assert_sentinel_fails_over(three)

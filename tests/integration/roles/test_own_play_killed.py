@@ -17,7 +17,7 @@ from pathlib import Path
 import pytest
 
 from lab import Deployment
-from lab.servers.queries import sentinel_master_entry
+from lab.servers.files import left_behind
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 ROLE = {"ansible.builtin.import_role": {"name": "redis_ha.sentinel.failover"}}
@@ -52,15 +52,6 @@ def is_unmoved(old):
 def wait_while(condition, process):
     while condition() and process.poll() is None:
         time.sleep(0.002)
-
-
-def await_sentinel(deployment):
-    """A rewrite by Sentinel during the rerun looks like an edit of that run, so the copy would be set aside."""
-
-    def is_idle():
-        return not any("failover_in_progress" in sentinel_master_entry(it)["flags"] for it in deployment.sentinels)
-
-    deployment.wait_for(is_idle, 120, "the end of Sentinel's failover")
 
 
 @pytest.mark.timeout(1200)
@@ -112,13 +103,12 @@ def test_rerun_after_a_kill_at_any_moment_leaves_the_edits_and_the_true_roles(wo
             print(
                 f"KILLED {number}: copies {len(copies())}, roles {[it.command('ROLE')[0] for it in nodes]}", flush=True
             )
-            await_sentinel(deployment)
             with start(old) as rerun:
                 assert rerun.wait() == 0
             deployment.wait_ready()
             assert [saved_master(it) for it in nodes] == [deployment.master().address] * 3, number
             assert [f"\ntimeout {1000 + number}\n" in it.config_path.read_text() for it in nodes] == [True] * 3, number
-            assert not list(nodes[0].config_path.parent.glob("*.redis_ha_*")), number
+            assert not left_behind(nodes[0].config_path.parent), number
 
         # This rerun corrects the value itself, before it comes to the role.
         old = deployment.master()
@@ -126,7 +116,6 @@ def test_rerun_after_a_kill_at_any_moment_leaves_the_edits_and_the_true_roles(wo
         with start(old) as process:
             wait_while(lambda: not copies() or is_unmoved(old), process)
             kill(process)
-        await_sentinel(deployment)
         for node in nodes:
             node.command("CONFIG", "REWRITE")
         correct = {"lineinfile": {"path": "{{ item }}", "regexp": "^timeout ", "line": "timeout 2"}, "run_once": True}

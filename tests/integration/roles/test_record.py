@@ -65,13 +65,6 @@ def kill(workspace, command, task, count=1):
     assert status == -signal.SIGKILL, output + (workspace.folder / "killed.log").read_text()
 
 
-def kill_rolling(workspace, deployment, command, task, count=1):
-    """Kill a rolling maintenance. Its copies then count as new: on a busy machine, a move comes so late that it would pass for an edit."""
-    kill(workspace, command, task, count)
-    for copy in deployment.folder.glob("*.redis_ha_copy"):
-        copy.chmod(copy.stat().st_mode)
-
-
 def succeed(workspace, command):
     status, output = workspace.type(command)
     assert status == 0, output
@@ -195,7 +188,7 @@ def test_a_rolling_maintenance_that_was_killed_with_the_second_host_down_resumes
     with DowntimeTracker(two_masters) as away, Restarter(two_masters, away) as restarter:
         command = rolling(workspace, two_masters, rolling_maintenance_tasks=str(RESTART), restarter=restarter.url)
         restarter.keeps_down.add(B)
-        kill_rolling(workspace, two_masters, command, "Wait until every server is back", 2)
+        kill(workspace, command, "Wait until every server is back", 2)
         restarter.keeps_down.clear()
         output = succeed(workspace, command)
     assert f"not finished: {B}. The run resumes there, and repeats its tasks." in output
@@ -242,7 +235,7 @@ def test_rolling_maintenance_resumes_after_kill_at_every_stage(two_masters, work
     more = {"rolling_maintenance_tasks": "work.yml", "rolling_cordon": True, "rolling_give_back": True}
     command = rolling(workspace, two_masters, **more)
     for task, count in kills:
-        kill_rolling(workspace, two_masters, command, task, count)
+        kill(workspace, command, task, count)
     output = succeed(workspace, command)
     assert (workspace.folder / "log").read_text().split() == [A, B, *[B] * repeated]
     assert places(two_masters) == before
@@ -258,7 +251,7 @@ def test_rolling_rerun_finishes_killed_switchover_and_prints_working_resume_and_
     )
     with CommandFaultProxy(two_masters.addresses, "SENTINEL FAILOVER shop") as wire:
         command = rolling(workspace, two_masters, rolling_maintenance_tasks="work.yml", address_map=wire.address_map)
-        kill_rolling(workspace, two_masters, command, "after drain")
+        kill(workspace, command, "after drain")
     assert wire.struck
     status, stopped = workspace.type(rolling(workspace, two_masters, rolling_maintenance_tasks="work.yml"))
     assert (status, f"Stopped at {B}, during the maintenance itself" in stopped) == (2, True), stopped

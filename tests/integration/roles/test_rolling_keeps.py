@@ -22,6 +22,7 @@ from bench.light_writers import LightWriters
 from lab import Deployment, LabError, Process, find_server
 from lab.checkout import CHECKOUT
 from lab.runners.playbooks import PlaybookRun, Workspace
+from lab.servers.files import left_behind
 from lab.servers.ports import PortReservation
 from lab.servers.replica_priority import priority
 from lab.sites.host_maintenance import DowntimeTracker, Restarter, managed_inventory, shorten_sentinel_info_period
@@ -102,7 +103,7 @@ def site_of(workspace: Workspace, folder: Path, **options: Any) -> Iterator[Site
         for name, written in writers.end().items():
             with three.master(name).client() as client:
                 assert (written.lost(client), bool(written.acknowledged)) == (0, True)
-        assert list(three.folder.glob("*.redis_ha_*")) == []
+        assert left_behind(three.folder) == []
 
 
 def append_on_this_host(site: Site, line: str) -> dict[str, Any]:

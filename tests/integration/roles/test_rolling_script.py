@@ -17,6 +17,8 @@ import pytest
 
 from lab import Deployment, Process
 from lab.checkout import CHECKOUT
+from lab.runners.node_files import NodeFiles
+from lab.servers.files import left_behind
 from lab.servers.replica_priority import priority
 
 SCRIPT = CHECKOUT / "roles/window/files/redis_ha_pending_edits.sh"
@@ -30,7 +32,7 @@ def pair(request: pytest.FixtureRequest) -> Iterator[tuple[Process, Process]]:
     with Deployment(request.param, replicas=1, sentinels=0, node_config=["maxmemory 100mb"]) as started:
         master, replica = started.nodes()
         yield master, replica
-        assert list(started.folder.glob("*.redis_ha_*")) == []
+        assert left_behind(started.folder) == []
 
 
 def call(action: str, node: Process, master: str = "", pid: int = 0, status: int = 0) -> str:
@@ -44,11 +46,6 @@ def call(action: str, node: Process, master: str = "", pid: int = 0, status: int
 
 def words(node: Process) -> list[str]:
     return [line.split()[0] for line in call("look", node).splitlines()]
-
-
-def later(node: Process) -> None:
-    """The last change of the file came a minute after the copy."""
-    os.utime(node.config_path, (time.time() + 60,) * 2)
 
 
 def edit(node: Process, lines: str = "maxmemory 200mb") -> None:
@@ -114,7 +111,7 @@ def test_config_restored_after_switchover_differs_only_in_replicaof(pair: tuple[
 def test_templated_config_without_replicaof_gets_current_master(pair: tuple[Process, Process]) -> None:
     master, replica = pair
     replica.config_path.write_text(replica.config_path.read_text().replace("replicaof", "# replicaof"))
-    assert call("set_role", replica, f"{master.host} {master.port}") == "written FILE"
+    assert (call("copy", replica), call("put_back", replica, f"{master.host} {master.port}")) == ("", "written FILE")
     assert restarted(replica) == (100, master.port)
 
 
@@ -163,9 +160,9 @@ def test_edit_of_included_config_file_survives_switchover(
     (tmp_path / "outer").write_text(f"include {limits}\n")
     ways = {"relative": limits.name, "nested": tmp_path / "outer", "deleted": tmp_path / "*.conf"}
     include(master, ways.get(way, limits))
-    before = call("look", master)
+    assert NodeFiles(master).kinds(writes_note=True) == {}
     limits.unlink() if way == "deleted" else limits.write_text("maxmemory 200mb\n")
-    assert call("look", master) != before
+    assert NodeFiles(master).kinds() == {"maxmemory": "pending"}
     call("copy", master)
     swap(master, replica)
     call("put_back", master)
@@ -180,11 +177,11 @@ def test_included_setting_overridden_by_earlier_config_rewrite_is_reported(
     limits.write_text(f"maxmemory {100 * MEGABYTE}\ntimeout 300\n")
     include(master, limits)
     master.command("CONFIG", "REWRITE")
-    assert words(master) == ["kept"]
+    assert NodeFiles(master).comparison().shadowed == ()
     limits.write_text("maxmemory 200mb\ntimeout 300\n")
-    assert (call("look", master).splitlines()[1:], restarted(master)[0]) == (["overridden maxmemory FILE"], 100)
+    assert (NodeFiles(master).comparison().shadowed, restarted(master)[0]) == (("maxmemory",), 100)
     master.config_path.write_text(master.config_path.read_text().replace("maxmemory 100mb\n", ""))
-    assert (words(master), restarted(master)[0]) == (["kept"], 200)
+    assert (NodeFiles(master).comparison().shadowed, restarted(master)[0]) == ((), 200)
 
 
 def test_repeating_same_config_edit_after_killed_run_causes_no_conflict(pair: tuple[Process, Process]) -> None:
@@ -198,68 +195,21 @@ def test_repeating_same_config_edit_after_killed_run_causes_no_conflict(pair: tu
         master.config_path.write_text(master.config_path.read_text().replace("maxmemory 100mb", "maxmemory 200mb"))
 
     set_the_limit()
-    call("copy", master)
+    NodeFiles(master).keep()
     swap(master, replica)
     set_the_limit()
-    later(master)
-    call("copy", master)
+    NodeFiles(master).keep()
     call("put_back", master)
     assert restarted(master) == (200, replica.port)
 
 
-@pytest.mark.parametrize("is_put_back", [False, True])
-def test_config_backup_left_by_release_1_1_0_is_restored(pair: tuple[Process, Process], is_put_back: bool) -> None:
-    """That release has made a plain copy, and may have been killed while it wrote the file that was to replace the node's."""
-    master, replica = pair
-    edit(master)
-    shutil.copy2(master.config_path, f"{master.config_path}.redis_ha_copy")
-    swap(master, replica)
-    if is_put_back:
-        Path(f"{master.config_path}.redis_ha_new").write_text("maxmem")
-    assert words(master) == ["copied", "kept"]
-    call("copy", master)
-    call("put_back", master)
-    assert restarted(master) == (200, replica.port)
-
-
-@pytest.mark.parametrize("megabytes", [200, 300])
-def test_config_backup_of_killed_run_is_restored_unless_file_was_templated_since(
-    pair: tuple[Process, Process], megabytes: int
-) -> None:
-    master, replica = pair
-    template = master.config_path.read_text()
-    edit(master)
-    call("copy", master)
-    swap(master, replica)
-    if megabytes == 300:
-        master.config_path.write_text(f"{template}maxmemory 300mb\n")
-    call("copy", master)
-    master.command("CONFIG", "REWRITE")
-    call("put_back", master)
-    assert restarted(master) == (megabytes, replica.port)
-
-
-def test_late_config_rewrite_by_killed_run_is_not_mistaken_for_user_edit(pair: tuple[Process, Process]) -> None:
-    master, replica = pair
-    for node in pair:
-        node.command("CONFIG", "REWRITE")
-        assert (call("copy", node), words(node)) == ("", ["copied", "kept"])
-    swap(master, replica)
-    for node in pair:
-        later(node)
-        call("copy", node)
-        call("put_back", node)
-    assert (restarted(master), restarted(replica)) == ((100, replica.port), (100, None))
-
-
-def test_conflicting_config_edit_and_backup_of_killed_run_are_both_kept(pair: tuple[Process, Process]) -> None:
+def test_copy_that_is_set_aside_is_named_until_it_is_deleted(pair: tuple[Process, Process]) -> None:
     master, replica = pair
     edit(master)
     call("copy", master)
     swap(master, replica)
     edit(master, "maxmemory 300mb")
-    later(master)
-    call("copy", master)
+    assert (call("copy", master), call("set_aside", master)) == ("left FILE", "")
     assert "saved its edits in FILE.redis_ha_earlier. Copy any missing edits" in call("put_back", master, status=1)
     earlier = Path(f"{master.config_path}.redis_ha_earlier")
     assert (words(master), earlier.read_text().endswith("maxmemory 200mb")) == (["copied", "kept"], True)
@@ -267,13 +217,11 @@ def test_conflicting_config_edit_and_backup_of_killed_run_are_both_kept(pair: tu
     assert (call("put_back", master), restarted(master)) == ("", (300, replica.port))
 
 
-@pytest.mark.parametrize(
-    ("change", "is_unedited", "is_saved"),
-    [("none", True, True), ("mode", False, True), ("edit", False, False), ("edit with an old time", False, False)],
-)
-def test_switchover_in_own_play_saves_run_time_values_only_if_that_erases_no_edit(
-    pair: tuple[Process, Process], change: str, is_unedited: bool, is_saved: bool
+@pytest.mark.parametrize("change", ["none", "edit", "edit with an old time"])
+def test_script_alone_saves_run_time_values_only_in_a_file_that_is_older_than_its_node(
+    pair: tuple[Process, Process], change: str
 ) -> None:
+    is_unedited = change == "none"
     master, replica = pair
     path = master.config_path
     # The start of a process is known only to a hundredth of a second.
@@ -281,9 +229,7 @@ def test_switchover_in_own_play_saves_run_time_values_only_if_that_erases_no_edi
     time.sleep(0.05)
     master.restart()
     master.command("CONFIG", "SET", "timeout", "555")
-    if change == "mode":
-        path.chmod(0o640)
-    elif change != "none":
+    if not is_unedited:
         edit(master)
     if change.endswith("old time"):
         os.utime(path, (0, 0))
@@ -291,28 +237,10 @@ def test_switchover_in_own_play_saves_run_time_values_only_if_that_erases_no_edi
 
     assert ("unedited FILE" in call("keep", master)) == is_unedited
     swap(master, replica)
-    call("put_back_mode" if is_unedited else "put_back_edits", master)
+    call("put_back_mode" if is_unedited else "put_back", master)
 
-    assert ("timeout 555" in path.read_text(), path.stat().st_mode) == (is_saved, mode)
-    assert restarted(master) == (100 if is_saved else 200, replica.port)
-
-
-@pytest.mark.parametrize("action", ["keep", "copy"])
-def test_edit_by_a_quick_rerun_is_not_taken_for_the_rewrite_of_the_killed_run(pair, monkeypatch, action):
-    node, _replica = pair
-    edit(node)
-    node.config_path.chmod(0o600)
-    call(action, node)
-    node.command("CONFIG", "REWRITE")
-    node.config_path.chmod(0o644)
-    # The rerun begins after the rewrite. Its edit is dated ahead, so that a slow start of the script does not matter.
-    monkeypatch.setenv("RUN_AGE_S", "0.001")
-    edit(node, "\nmaxmemory 300mb")
-    os.utime(node.config_path, (time.time() + 15,) * 2)
-    call(action, node)
-    assert "Copy any missing edits" in call("put_back", node, status=1)
-    assert (restarted(node)[0], node.config_path.stat().st_mode & 0o777) == (300, 0o600)
-    node.config_path.with_name(f"{node.config_path.name}.redis_ha_earlier").unlink()
+    assert ("timeout 555" in path.read_text(), path.stat().st_mode) == (is_unedited, mode)
+    assert restarted(master) == (100 if is_unedited else 200, replica.port)
 
 
 @pytest.mark.parametrize("program", ["redis-server", "valkey-server", "other"])

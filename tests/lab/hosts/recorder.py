@@ -9,7 +9,7 @@ import re
 import subprocess
 import sys
 
-METHODS = ("run", "read", "link", "real_path", "find", "may", "written_s", "now_s", "zone_s", "user", "has_tty")
+METHODS = ("run", "read", "link", "real_path", "find", "may", "written_s", "now_s", "zone_s", "user")
 """The methods of `Machine` that have I/O."""
 
 

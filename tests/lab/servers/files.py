@@ -33,3 +33,8 @@ def write_append_only_file(node: Process, keys: Iterable[str]) -> None:
     shutil.rmtree(data_folder(node) / "appendonlydir", ignore_errors=True)
     commands = (f"*3\r\n$3\r\nSET\r\n${len(key)}\r\n{key}\r\n$1\r\n1\r\n" for key in keys)
     (data_folder(node) / "appendonly.aof").write_bytes("".join(commands).encode())
+
+
+def left_behind(folder: Path) -> list[Path]:
+    """Return the collection's files in a folder, apart from the notes, which are meant to stay."""
+    return [it for it in folder.glob("*.redis_ha_*") if it.suffix != ".redis_ha_note"]

@@ -280,7 +280,10 @@ class ExampleSite:
             yield
             recorder.wait_for_writes()
             recording = recorder.finish(f"{self.addresses[self.masters()[0]]}:6379")
-        copies = [self.on(host, f"find /etc/{self.flavor} -name '*.redis_ha_*'") for host in self.nodes]
+        copies = [
+            self.on(host, f"find /etc/{self.flavor} -name '*.redis_ha_*' ! -name '*.redis_ha_note'")
+            for host in self.nodes
+        ]
         print(f"{recording.writes_acknowledged} writes, {recording.writes_lost} lost; two masters: {watch.seen}")
         if recording.writes_lost or recording.timed_out or watch.seen or any(copies):
             raise LabError(f"{recording.writes_lost} writes are lost; two masters: {watch.seen}; copies: {copies}")

@@ -225,9 +225,16 @@ def _checks(comparison: Comparison, is_best: bool) -> list[Check]:
     return [
         as_check(comparison.address, rows, CRITICAL, how_to_override(rows))
         if is_best and rows[0].weight >= Weight.CRITICAL
-        else as_check(comparison.address, rows, WARNING)
+        else _as_warning(comparison.address, rows)
         for rows in by_check(comparison.differences)
     ]
+
+
+def _as_warning(replica: Address, differences: list[Difference]) -> Check:
+    """No command shows which of two values is the new one, so the remedy must not undo an edit on a finished host."""
+    check = as_check(replica, differences, WARNING)
+    proviso = "If you are rolling out this change, finish the rollout. Otherwise: "
+    return replace(check, remedy=proviso + check.remedy) if check.name in (SETTINGS, USERS) else check
 
 
 def _check_aspect(name: str, context: CheckContext) -> list[Check]:

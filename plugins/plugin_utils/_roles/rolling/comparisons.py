@@ -16,7 +16,8 @@ from ..._records.health import Topology
 from ..._records.parser import parse
 from . import servers
 from .blocked_replicas import FIT_REPLICAS, judge_batch, other_settings, read_blockers, without_priority
-from .edits import calls
+from .edits import files_of
+from .erased import dropped_values
 from .losses import Change, Stock, changes_between, losses, refused_questions, seen_from_hosts, stock_before
 from .state_file import finish
 from .takedown import replaced_sentinels
@@ -46,7 +47,9 @@ def note_restarts(turn: Turn, topology: Topology) -> None:
 
 def prove(turn: Turn) -> None:
     """Note which servers were restarted. If the role has chosen a host's services, all of them must have been."""
-    topology = turn.topology(_lock={"maintained": []}, _abilities=list(turn.batch.servers))
+    topology = turn.topology(
+        _lock={"maintained": []}, _abilities=list(turn.batch.servers), _running=list(turn.batch.servers)
+    )
     note_restarts(turn, topology)
     groups = turn.groups(topology)
     record, running = turn.record, servers.servers_on(groups, turn.batch.hosts)
@@ -80,6 +83,11 @@ def check_takeover(turn: Turn) -> None:
     batch, record = turn.batch, turn.record
     changes = changes_between(record.before, now, _master_of(turn))
     _stop_for_losses(turn, changes)
+    masters = {
+        node: topology.masters[name].master for node, name in _master_of(turn).items() if name in topology.masters
+    }
+    connected = {node: it.ever("connected_users") for node, it in changes.items()}
+    _stop_if_harmed(turn, dropped_values(turn, topology.running, masters, connected))
     health = turn.check_health(turn.plan.touched, "before", patience_s=0, with_probes=False)
     blockers = read_blockers(health, batch.waivers)
     blockers += [without_priority(node) for node, it in changes.items() if it.lost("priority")]
@@ -93,19 +101,21 @@ def check_takeover(turn: Turn) -> None:
     doubted = [it for it in nodes if now.abilities.get(it, {}).get("settings_at_run_time", True)]
     turn.show(warnings or other_settings(health, doubted))
     _stop_if_harmed(turn, failure)
-    looked_at = [node for it in groups for node in it.nodes if node.address in record.saving]
-    turn.progress.calls = tuple(calls("look", looked_at, batch.hosts))
 
 
 def check_folders(turn: Turn) -> None:
-    """Check that the nodes may still write their files, from the look that ``check_takeover`` has asked for."""
-    now = seen_from_hosts((node for nodes in turn.plan.nodes.values() for node in nodes), turn.answers)
-    _stop_for_losses(turn, changes_between(turn.record.before, now, {}))
+    """Check that the nodes may still write their files. The look also notes the files from which they have started."""
+    topology, batch = turn.seen or turn.topology(_running=list(turn.batch.servers)), turn.batch
+    nodes = [it for group in turn.groups(topology) for it in group.on(batch.hosts)]
+    nodes = [it for it in nodes if it.address in turn.record.saving or it.host in batch.edits.hosts]
+    answers = turn.files.look(files_of(nodes, batch.hosts), topology.running, writes_note=True)
+    _stop_for_losses(turn, changes_between(turn.record.before, seen_from_hosts(nodes, answers), {}))
 
 
 def release(turn: Turn) -> None:
     """Record the hosts as done."""
-    turn.save(turn.with_visit(finish(turn.record, turn.batch.hosts), "done"))
+    left = {server: it for server, it in turn.record.differences.items() if server not in turn.batch.servers}
+    turn.save(turn.with_visit(finish(replace(turn.record, differences=left), turn.batch.hosts), "done"))
     # Repeating the hosts would only leave a further old id.
     if turn.progress.old_ids and not turn.options["min_sentinels"]:
         turn.stop_if("done", f"{turn.progress.old_ids} To go on while the old id counts, set min_sentinels.")

@@ -21,11 +21,27 @@ _WRAPPER = re.compile(r"(ba|da|a)?sh|.*\.sh|docker-entrypoi.*|tini|(docker|podma
 
 @dataclass(frozen=True)
 class Process:
-    """A server's process. ``pid`` is its PID on the host, and ``own_pid`` the one that it reports."""
+    """A server's process. ``pid`` is its PID on the host, and ``own_pid`` the one that it reports.
 
-    pid: str
-    own_pid: str
-    ports: tuple[str, ...]
+    Attributes:
+        is_stale: Whether it uses a deleted program or library; ``None`` if the login may not see that.
+        is_by_hand: Whether it runs in no unit or in that of a login, although the host has systemd.
+        unit: The unit in which it runs, if the host was asked for this server. ``has_own_unit`` if that runs nothing else.
+        package: The package of its program, if the host was asked for that.
+    """
+
+    pid: str = ""
+    own_pid: str = ""
+    ports: tuple[str, ...] = ()
+    is_stale: bool | None = None
+    is_by_hand: bool = False
+    unit: str = ""
+    has_own_unit: bool = False
+    package: str = ""
+
+    @property
+    def own_unit(self) -> str:
+        return self.unit if self.has_own_unit else ""
 
 
 @dataclass(frozen=True)

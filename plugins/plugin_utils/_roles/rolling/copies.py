@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The steps that ask for copies of redis.conf, and for their return.
+"""The steps that copy redis.conf, and restore it.
 
 A step that may rewrite redis.conf must come between a ``copy_to_...`` step, which backs the file up, and a ``put_back``
 step, which restores the user's edits.
@@ -12,21 +12,21 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import functools
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
-from typing import Callable
+from typing import Any, Callable
 
-from ..._common.results import Result
-from ..._records.parser import parse
-from ..pending_edits import Answer, failures
-from .edits import calls
+from ..._records.health import Topology
+from ..pending_edits import failures
+from .edits import files_of, sentinel_files
 from .groups import MasterGroup, Node
+from .state_file import with_differences
 from .turn import Turn
 
 
 def copy_to_finish(turn: Turn) -> None:
     """Back up the files of all nodes, because an interrupted switchover may concern any of them."""
-    _copy(turn, lambda group: group.nodes)
+    _copy(turn, lambda group: group.nodes, servers=())
 
 
 def copy_without_hook(turn: Turn) -> None:
@@ -39,15 +39,17 @@ def copy_to_drain(turn: Turn) -> None:
     """Back up the files that the cordon or the switchovers will rewrite."""
     hosts = turn.batch.hosts
     if turn.plan.touched:
-        groups = _copy(turn, lambda group: group.nodes if group.master_on(hosts) else group.on(hosts))
+        groups = _copy(
+            turn, lambda group: group.nodes if group.master_on(hosts) else group.on(hosts), turn.batch.servers
+        )
         if not turn.options["cordon"] and not any(group.master_on(hosts) for group in groups):
-            # Nothing will rewrite these files. They only need their roles, which one call writes.
-            _call_for_copied(turn, "set_role", functools.partial(_needs_role, turn))
+            # Nothing will rewrite these files. They only need their roles, and this task has just asked for those.
+            _restore(turn, functools.partial(_needs_role, turn))
 
 
 def put_back(turn: Turn) -> None:
     """Restore the files that were backed up."""
-    _call_for_copied(turn, "put_back")
+    _restore(turn)
 
 
 def put_back_with_role(turn: Turn) -> None:
@@ -56,42 +58,42 @@ def put_back_with_role(turn: Turn) -> None:
     The nodes on those hosts restart next, and an edited file may name a stale role even if nothing has rewritten it.
     """
     if copied := turn.progress.copied:
-        follows = {node.address: node.follows for group in _groups_for_edits(turn) for node in group.nodes}
+        follows = {node.address: node.follows for group in turn.groups(_topology(turn)) for node in group.nodes}
         turn.progress.copied = tuple(replace(node, follows=follows.get(node.address, "")) for node in copied)
-        _call_for_copied(turn, "put_back", functools.partial(_needs_role, turn))
+        _restore(turn, functools.partial(_needs_role, turn))
 
 
 def copy_to_uncordon(turn: Turn) -> None:
     """Back up the files that lifting the cordon will rewrite."""
     if turn.plan.touched and turn.has_cleanup():
-        _copy(turn, lambda group: group.on(turn.batch.hosts))
+        _copy(turn, lambda group: group.on(turn.batch.hosts), turn.batch.servers)
 
 
-def receive(turn: Turn, results: Iterable[Result]) -> None:
-    """Take the ``results`` of the calls. Raise ``StopError`` if a backup or restore of redis.conf has failed."""
-    turn.progress.calls, turn.answers = (), [parse(Answer, result) for result in results]
-    if restored := [it for it in turn.answers if it.item.action in ("put_back", "set_role")]:
-        turn.progress.lent = tuple(f"{it.item.host}:{file}" for it in restored for file in it.files.lent)
-    turn.stop_if("edits", failures(turn.answers))
+def _copy(turn: Turn, rewritten: Callable[[MasterGroup], Iterable[Node]], servers: Sequence[str]) -> list[MasterGroup]:
+    """Back up redis.conf, so that CONFIG REWRITE cannot erase the user's edits, and note what a restart would drop.
 
-
-def _copy(turn: Turn, rewritten: Callable[[MasterGroup], Iterable[Node]]) -> list[MasterGroup]:
-    """Queue backups of redis.conf for the role to make, so that CONFIG REWRITE cannot erase the user's edits.
-
-    ``rewritten`` selects the affected nodes of each master. Return the current topology, or an empty list if no
-    host's files are accessible.
+    ``rewritten`` selects the affected nodes of each master. They share a master with one of the ``servers``, if there
+    are any. Return the current topology, or an empty list if no host's files are accessible.
     """
-    hosts = turn.batch.edits.hosts
-    groups = _groups_for_edits(turn) if hosts else []
+    batch, hosts = turn.batch, turn.batch.edits.hosts
+    if not hosts:
+        return []
+    topology = _topology(turn, _running=list(servers))
+    groups = turn.groups(topology)
     nodes = [node for group in groups for node in rewritten(group) if node.host in hosts and node.config_file]
-    turn.progress.calls += tuple(calls("copy", nodes, hosts))
     turn.progress.copied = tuple(nodes)
+    sentinels = sentinel_files(groups, set(hosts) & set(batch.hosts), batch.edits.mounts)
+    answers = turn.files.copy([*files_of(nodes, hosts), *sentinels], topology.running)
+    turn.record = with_differences(turn.record, answers, batch.hosts)
+    turn.stop_if("edits", failures(answers))
     return groups
 
 
-def _call_for_copied(turn: Turn, action: str, with_role: Callable[[Node], bool] | None = None) -> None:
-    turn.progress.calls = tuple(calls(action, turn.progress.copied, turn.batch.edits.hosts, with_role))
-    turn.progress.copied = ()
+def _restore(turn: Turn, with_role: Callable[[Node], bool] | None = None) -> None:
+    files, turn.progress.copied = files_of(turn.progress.copied, turn.batch.edits.hosts, with_role), ()
+    if answers := turn.files.run_script(dict.fromkeys(files, "put_back")):
+        turn.progress.lent = tuple(f"{it.item.host}:{file}" for it in answers for file in it.files.lent)
+    turn.stop_if("edits", failures(answers))
 
 
 def _needs_role(turn: Turn, node: Node) -> bool:
@@ -101,7 +103,7 @@ def _needs_role(turn: Turn, node: Node) -> bool:
     return node.host in turn.batch.hosts and (is_lent or (turn.options["rewrite_config"] and not is_read_only))
 
 
-def _groups_for_edits(turn: Turn) -> list[MasterGroup]:
-    topology = turn.seen or turn.topology()
+def _topology(turn: Turn, **arguments: Any) -> Topology:
+    topology = turn.seen or turn.topology(**arguments)
     turn.stop_if("edits", topology.failure(final_key="masters"))
-    return turn.groups(topology)
+    return topology

@@ -11,9 +11,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
+from ....module_utils._host.comparison import PENDING, UNKNOWN
 from ....module_utils._model.abridged import abridged, grouped
 from ..pending_edits import Answer
-from .edits import checksums
 from .look import Look, services_to_restart
 from .state_file import Record, with_checksums
 
@@ -60,9 +60,10 @@ def why_due(look: Look) -> str:
     # A server that does not answer may be any of the host's processes.
     if len(running) < len(look.servers):
         pids += [it.pid for it in look.facts.process if it.pid not in pids]
-    if set(pids) & set(look.facts.stale) or set(services_to_restart(look)) & set(look.facts.outdated):
+    are_stale = [look.facts.of(pid).is_stale for pid in pids]
+    if any(are_stale) or set(services_to_restart(look)) & set(look.facts.outdated):
         return "a server runs a program or library that has been replaced"
-    if look.has_updates is None or not set(pids) <= set(look.facts.current):
+    if look.has_updates is None or None in are_stale:
         return _NOT_KNOWN
     return _STOPPED if len(pids) < len(look.servers) else ""
 
@@ -76,12 +77,16 @@ def _with_changes(
     """
     compared = {host: look for host, look in looks.items() if host not in kept}
     if record.maintenance in ("restart", "reboot"):
-        changed, now = "its configuration", checksums(answers)
-        now |= {f"{host}:/{unit}": it for host, look in looks.items() for unit, it in look.facts.definition.items()}
+        found = (
+            (it.item.host, row) for it in answers for server in it.comparisons.values() for row in server.differences
+        )
+        edited = {host for host, it in found if it.kind in (PENDING, UNKNOWN)}
+        changed = "its configuration"
+        now = {f"{host}:/{unit}": it for host, look in looks.items() for unit, it in look.facts.definition.items()}
     else:
-        changed = "rolling_packages" if record.maintenance == "upgrade" else "the task file"
+        edited, changed = set(), "rolling_packages" if record.maintenance == "upgrade" else "the task file"
         now = {f"{host}:/": it.checksum for host, it in compared.items() if it.checksum}
-    revised = with_checksums(record, now)
+    revised = with_checksums(replace(record, done=tuple(it for it in record.done if it not in edited)), now)
     again = {host: f"{changed} has changed" for host in record.done if host not in revised.done}
     digests = {host: it.digest for host, it in compared.items() if it.digest}
     # An earlier release has stored no digest.

@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 from typing import Any, Callable
 
 from ....module_utils._model.abridged import abridged
-from ..pending_edits import Answer, NodeFile, script_calls
+from ..pending_edits import Answer, NodeFile
 from .groups import MasterGroup, Node
 from .look import Look
 
@@ -61,26 +61,26 @@ def with_mounts(groups: Iterable[MasterGroup], mounts: Mapping[str, Mount]) -> l
     return [replace(group, nodes=tuple(map(on_host, group.nodes))) for group in groups]
 
 
-def calls(
-    action: str, nodes: Iterable[Node], hosts: Collection[str], with_role: Callable[[Node], bool] | None = None
-) -> list[dict[str, str]]:
-    """Return the calls of the script for the files of those ``nodes`` that are on ``hosts``.
+def files_of(
+    nodes: Iterable[Node], hosts: Collection[str], with_role: Callable[[Node], bool] | None = None
+) -> list[NodeFile]:
+    """Return the files of those ``nodes`` that are on ``hosts``.
 
     For the nodes that ``with_role`` selects, the script also writes the current replication role into the file.
     """
-    files = (
-        NodeFile(
-            it.host, it.config_file, it.process.pid, it.in_container, it.follows if with_role and with_role(it) else ""
-        )
-        for it in nodes
-        if it.host in hosts and it.config_file
+    roles = (
+        (it, it.follows if with_role and with_role(it) else "") for it in nodes if it.host in hosts and it.config_file
     )
-    return script_calls(action, files)
+    return [NodeFile(it.host, it.config_file, it.process.pid, it.in_container, role, it.address) for it, role in roles]
 
 
-def checksums(answers: Iterable[Answer]) -> dict[str, str]:
-    """Map ``HOST:FILE`` to the checksum of the settings in that config file and in the files that it includes."""
-    return {f"{answer.item.host}:{file}": checksum for answer in answers for file, checksum in answer.checksums.items()}
+def sentinel_files(
+    groups: Iterable[MasterGroup], hosts: Collection[str], mounts: Mapping[str, Mount]
+) -> list[NodeFile]:
+    """Return the files of the Sentinels on ``hosts``."""
+    sentinels = {it.address: it for group in groups for it in group.sentinels if it.host in hosts and it.config_file}
+    places = ((it, mounts.get(it.address, Mount(it.config_file, ""))) for it in sentinels.values())
+    return [NodeFile(it.host, at.file, it.process.pid, at.in_container, "", it.address, True) for it, at in places]
 
 
 def survey(
@@ -91,14 +91,15 @@ def survey(
     ``answers`` are the results of inspecting the files with the script. Return the fields of ``Edits`` with
     ``are_copied`` (whether a killed run has left backups), and the lines to print in the plan.
     """
+    answers = [it for it in answers if it.item.action != "compare"]
     out_of_reach = {answer.item.host for answer in answers if answer.failure or not answer.files.kept}
     return {
-        "hosts": [host for host in hosts if out_of_reach.isdisjoint((host, ""))],
+        "hosts": [host for host in hosts if host not in out_of_reach],
         "are_copied": any(answer.files.copied for answer in answers),
         "lent": {answer.item.host: list(answer.files.lendable) for answer in answers if answer.files.lendable},
         "read_only": {answer.item.host: list(answer.files.read_only) for answer in answers if answer.files.read_only},
         "roleless": {answer.item.host: list(answer.files.roleless) for answer in answers if answer.files.roleless},
-    }, [f"{answer.where}: {line}" for answer in answers for line in _findings(answer, maintained)]
+    }, [f"{answer.item.host}: {line}" for answer in answers for line in _findings(answer, maintained)]
 
 
 def _without_role(answer: Answer) -> list[str]:
@@ -108,20 +109,16 @@ def _without_role(answer: Answer) -> list[str]:
 
 def _findings(answer: Answer, maintained: Sequence[str]) -> Iterator[str]:
     read_only = answer.files.read_only
-    kept = answer.checksums
     restarted = read_only if answer.item.host in maintained else ()
     if lent := [file for file in restarted if file in answer.files.lendable]:
         yield f"the server may not replace {', '.join(lent)}, so the run writes its role there until the host is done"
     if unsaved := [file for file in restarted if file not in lent]:
         yield f"the server may not replace {', '.join(unsaved)}, so it restarts with the role that is written there"
-    overridden = [it.partition(" ") for it in answer.files.overridden]
-    for file in kept:
-        if names := [name for name, _space, where in overridden if where == file]:
-            yield (
-                f"the included files have no effect on {', '.join(names)}, "
-                f"which an earlier CONFIG REWRITE has saved at the end of {file}. "
-                "Delete the lines for these settings from the end of that file."
-            )
+    if names := dict.fromkeys(name for it in answer.comparisons.values() for name in it.shadowed):
+        yield (
+            f"the included files have no effect on {', '.join(names)}, which an earlier CONFIG REWRITE has saved at "
+            "the end of redis.conf. Delete the lines for these settings from the end of that file."
+        )
     files = [file for file in answer.files.unreachable if file not in read_only]
     if answer.failure or files:
         why = answer.failure or f"{', '.join(files)} may be in a container, missing, another user's, or not writable"

@@ -35,14 +35,11 @@ class Facts:
         disabled: A service that nothing starts at boot -> the state of its unit file, such as ``static``.
         changed: The services whose unit files may have changed since systemd read them.
         definition: The unit of a server -> a checksum of its files.
-        by_hand: The PIDs of the servers that run in no unit or in that of a login, although the host has systemd.
         elsewhere: What runs those servers of the host that no engine shows to root, such as Kubernetes.
         server: The services whose main process is a server. ``replaced`` has those whose program has been deleted,
             and ``outdated`` also those with a deleted library.
-        stale: The PIDs of the servers that use a deleted program or library. ``current`` has those seen to use none.
         other: A service -> the PID of a server in it that is none of those that were asked for.
-        within: The PID of a server -> the unit in which it runs. ``own`` has the units that run nothing else.
-        owner: The PID of a server -> the package of its program. ``own_package`` has all of the same source.
+        own_package: The packages of the same source as one that has a server's program.
         installed: A package -> its version. ``available`` has the newer one in the host's lists, if there is one.
         no_package: The packages that are not installed. ``unlisted`` has those that apt does not know either.
         process: All servers of the host, also in containers, each with the port in its title.
@@ -52,7 +49,6 @@ class Facts:
 
     address: tuple[str, ...]
     user: str
-    tty: bool
     systemd: bool
     service: tuple[str, ...]
     unit: Mapping[str, str]
@@ -63,17 +59,11 @@ class Facts:
     disabled: Mapping[str, str]
     changed: tuple[str, ...]
     definition: Mapping[str, str]
-    by_hand: tuple[str, ...]
     elsewhere: tuple[str, ...]
     server: tuple[str, ...]
     replaced: tuple[str, ...]
     outdated: tuple[str, ...]
-    stale: tuple[str, ...]
-    current: tuple[str, ...]
     other: Mapping[str, str]
-    within: Mapping[str, str]
-    own: Mapping[str, str]
-    owner: Mapping[str, str]
     own_package: tuple[str, ...]
     installed: Mapping[str, str]
     available: Mapping[str, str]
@@ -83,6 +73,14 @@ class Facts:
     process: tuple[Process, ...]
     container: tuple[Container, ...]
     unanswered: tuple[str, ...]
+
+    def of(self, pid: object) -> Process:
+        """Return the server that has this PID on the host; an empty one if there is none."""
+        return next((it for it in self.process if it.pid == str(pid)), Process())
+
+    @property
+    def units_of_servers(self) -> list[str]:
+        return sorted({it.unit for it in self.process if it.unit})
 
 
 class Fault(TextEnum):
@@ -208,7 +206,7 @@ class Look:
 
     def unit_around(self, server: Server) -> str:
         """Return the unit in which this server runs; empty if none is known."""
-        return self.facts.within.get(str(server.pid), "")
+        return self.facts.of(server.pid).unit
 
     @property
     def running(self) -> list[str]:
@@ -219,11 +217,11 @@ class Look:
         """Return the unit or container that runs this server and nothing else; empty if there is none."""
         if server in self.containers:
             return self.containers[server].service
-        return self.facts.own.get(str(server.pid), "") if self.unit_around(server) else server.unit
+        return self.facts.of(server.pid).own_unit if self.unit_around(server) else server.unit
 
     def package_of(self, server: Server) -> str:
         """Return the package that owns this server's program; empty if none is known."""
-        return "" if server in self.containers else self.facts.owner.get(str(server.pid), server.package)
+        return "" if server in self.containers else self.facts.of(server.pid).package or server.package
 
     def unit_of(self, service: str) -> str:
         """Return the real name of a service, which may be given by an alias."""
@@ -269,7 +267,7 @@ def questions(look: Look, planned: Look) -> dict[str, list[str]]:
 def dependents_of(look: Look, services: Sequence[str]) -> list[str]:
     """Return the running units, other than the servers' own, that a restart of ``services`` may leave stopped."""
     found = (unit for name in services for unit in look.facts.dependent.get(name, ()))
-    left_out = {*map(look.unit_of, services), *look.facts.within.values(), *look.facts.oneshot}
+    left_out = {*map(look.unit_of, services), *look.facts.units_of_servers, *look.facts.oneshot}
     return [unit for unit in dict.fromkeys(found) if unit not in left_out]
 
 
@@ -340,7 +338,7 @@ def servers_left_running(look: Look) -> list[Server]:
 
 def disabled_units(look: Look) -> list[str]:
     """Return the units that run servers now, or did in an earlier run, and that do not start at boot."""
-    servers = [it for it in look.servers if str(it.pid) not in look.facts.by_hand]
+    servers = [it for it in look.servers if not look.facts.of(it.pid).is_by_hand]
     units = [look.unit_around(server) or look.own_unit(server) for server in servers]
     units += [it.owner for it in look.containers.values()]
     usual = (look.unit_of(name) for name in USUAL_SERVICES if name in look.running)
@@ -351,7 +349,7 @@ def disabled_units(look: Look) -> list[str]:
 def servers_started_by_hand(look: Look) -> list[Server]:
     """Return the servers that run in no unit, unless the usual unit or a restart policy starts them at boot."""
     usual = set(look.facts.stopped) - set(look.facts.disabled)
-    found = [it for it in look.servers if str(it.pid) in look.facts.by_hand and it.default_service not in usual]
+    found = [it for it in look.servers if look.facts.of(it.pid).is_by_hand and it.default_service not in usual]
     return found + [
         server
         for server, it in look.containers.items()

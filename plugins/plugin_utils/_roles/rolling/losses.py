@@ -11,6 +11,8 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import ipaddress
+import math
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Callable, NamedTuple
@@ -50,6 +52,10 @@ class Change(NamedTuple):
 
     def keeps_sentinel_user(self, name: str) -> bool:
         return name in self.now["sentinel_users"]
+
+    def has_lost_a_used_address(self, _name: str) -> bool:
+        """Return whether the node no longer listens in a network in which it or its master has clients."""
+        return any(_has_lost(self.before["bind"], self.now["bind"], it) for it in self.ever("used_addresses"))
 
 
 class Row(NamedTuple):
@@ -128,6 +134,12 @@ TABLE = (
         "{servers} no longer listens on {names}, and clients use a Unix socket. Restore the setting unixsocket.",
         lambda it, _name: bool(it.ever("socket_users")),
     ),
+    Row(
+        "bind",
+        (_SETTINGS,),
+        "{servers} no longer listens on {names}, and clients use such an address. Restore the setting bind.",
+        Change.has_lost_a_used_address,
+    ),
     # Clients connect to a Sentinel only for a moment, so any of its users may be in use.
     Row("sentinel_users", (_ACL,), f"Sentinel {{servers}} has lost the user {{names}}. {_SAVE_ON_SENTINELS}"),
     Row(
@@ -160,11 +172,30 @@ TABLE = (
     ),
 )
 
+_WILDCARDS = {"*": "0.0.0.0", "::*": "::"}
 _OPTIONAL = {
     "appendonly": {"users": "ACL LIST on the nodes", "commands": "COMMAND INFO on the nodes"},
     "quorum": {"sentinel_users": "ACL LIST on the Sentinels"},
 }
 """A kind that every node or every Sentinel tells -> the kinds that it may refuse to tell, with their commands."""
+
+
+def _has_lost(before: Collection[str], now: Collection[str], used: str) -> bool:
+    """Return whether ``bind`` has lost its address for clients that use the address ``used`` of some node.
+
+    That is the one with the longest common prefix. Any address of the same kind can replace a wildcard.
+    """
+    try:
+        wanted = ipaddress.ip_address(used)
+        old, new = ([ipaddress.ip_address(_WILDCARDS.get(it, it)) for it in them] for them in (before, now))
+    except ValueError:
+        # A host name, or a Unix socket.
+        return False
+    kind = (wanted.version, wanted.is_loopback)
+    distances = [[int(it) ^ int(wanted) for it in them if (it.version, it.is_loopback) == kind] for them in (old, new)]
+    had_all, has_all = (any(it.is_unspecified and it.version == wanted.version for it in them) for them in (old, new))
+    old_bits, new_bits = (min(map(int.bit_length, them), default=math.inf) for them in distances)
+    return not has_all and (new_bits == math.inf if had_all else new_bits > old_bits)
 
 
 def changes_between(before: Stock, now: Stock, master_of: Mapping[str, str]) -> dict[str, Change]:

@@ -11,18 +11,16 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import asdict, dataclass, replace
 from typing import Any
 
-from ....module_utils._model.notes import DIFFERS
 from ..._common.host_match import host_part
 from ..._common.results import Result
 from ..._records.health import MasterView
 from ..._records.move import Move, completed, intent, read_moves
 from ..._records.parser import parse
-from ..pending_edits import Answer, failures
 from ..window import concerned
-from .edits import Edits, calls, with_mounts
+from .edits import Edits, files_of, with_mounts
 from .groups import read_groups
 from .state_file import Record, read_record
 
@@ -65,22 +63,13 @@ def with_results(record: Record, intents: Sequence[Move], rows: Sequence[Move], 
         made = completed(begun, row.old_master) if is_later else None
         found += [made] if made else []
         settled += [begun] if made or row.moved or not (is_later and row.needs_attention) else []
-    new = [_with_dated_notes(row).with_run_id(f"{run} {row.outcome}") if run else row for row in concerned(rows)]
+    new = [row.with_run_id(f"{run} {row.outcome}") if run else row for row in concerned(rows)]
     known = {move.id for move in record.moves if move.id}
     return replace(
         record,
         moves=(*record.moves, *(move for move in (*found, *new) if move.id not in known)),
         pending=tuple(move for move in record.pending if move not in settled),
     )
-
-
-def _with_dated_notes(move: Move) -> Move:
-    """Mark a move's notes about differing settings as dating from before the old master's maintenance.
-
-    They are shown at the end of the run, when the difference may be gone.
-    """
-    dated = (f"seen before the old master was maintained: {it}" if DIFFERS in it else it for it in move.notes)
-    return replace(move, notes=tuple(dated))
 
 
 @dataclass(frozen=True)
@@ -91,7 +80,6 @@ class Failback:
         state: The text of the state file.
         finished: The drains that have finished the moves of an interrupted run.
         moved: The result of the role move_back.
-        answers: The results of the last calls of the script that keeps pending edits.
     """
 
     state: object
@@ -102,7 +90,6 @@ class Failback:
     edits: Edits
     finished: Result
     moved: Result
-    answers: tuple[Answer, ...]
 
 
 def give_back(results: Result) -> dict[str, Any]:
@@ -110,7 +97,7 @@ def give_back(results: Result) -> dict[str, Any]:
 
     Returns:
         ``finish``: the drains for an interrupted run. ``begun`` and ``ended``: the state before and after the moves.
-        ``copy`` and ``put_back``: the calls that keep pending edits. ``failure``: why the last of them have failed.
+        ``files``: those whose pending edits are to be kept.
     """
     seen = parse(Failback, results)
     record, places = read_record(seen.state), {name: view.master for name, view in seen.masters.items()}
@@ -124,8 +111,7 @@ def give_back(results: Result) -> dict[str, Any]:
     groups = with_mounts(read_groups(seen.masters, seen.hosts, record.hosts, seen.shared), seen.edits.mounts)
     nodes = [node for group in groups for node in group.nodes]
     return {
-        **{action: calls(action, nodes, seen.edits.hosts) for action in ("copy", "put_back")},
-        "failure": failures(seen.answers),
+        "files": [asdict(it) for it in files_of(nodes, seen.edits.hosts)],
         "finish": finishing_drains(gone),
         "begun": replace(before, pending=(*(move for move in before.pending if move in gone), *intents)).as_result(),
         "ended": with_results(record, record.pending, moved, "", is_later=False).as_result(),

@@ -22,11 +22,12 @@ from ..._common.results import OF_A_SWITCHOVER, Result
 from ..._records.health import Health, MasterView, root_causes
 from ..._records.parser import Names, parse
 from ..checks import CURED_BY_A_MOVE
+from ..differences import erased_sentinel_edits, restart_lines
 from ..pending_edits import Answer
 from ..task_files import READY_MADE
 from .blocked_replicas import Repair, hidden_losses, plan_repairs, read_blockers, reopen_hosts
 from .due import with_due_hosts
-from .edits import Mount, calls, find_mounts, left_out, survey, unsaved_role_warnings, with_mounts
+from .edits import Mount, files_of, find_mounts, left_out, sentinel_files, survey, unsaved_role_warnings, with_mounts
 from .groups import MasterGroup, RefusalError, Sentinel, cordoned_hosts, read_groups, with_stopped_sentinels
 from .inventory import (
     hosts_found_indirectly,
@@ -52,6 +53,7 @@ from .state_file import (
     resume_or_begin,
     stored_sentinels,
     with_changed_hosts,
+    with_differences,
     with_looks,
     without_refusals,
 )
@@ -81,7 +83,7 @@ class PlanInput:
         job_folders: The folders that AWX deletes with the job; none outside AWX.
         failure: Why the Sentinels could not be queried; empty if they could.
         health: The pre-check of each master.
-        answers: The results of inspecting each node's redis.conf with redis_ha_pending_edits.sh.
+        answers: What each host has shown about its servers' files.
     """
 
     maintenance: str
@@ -123,7 +125,7 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
     """
     inputs = parse(PlanInput, results)
     nothing: dict[str, Any] = {"refusal": "", "batches": [], "order": [], "serial": [1], "lines": [], "state": {}}
-    nothing |= {"hosts": [], "calls": [], "notes": []}
+    nothing |= {"hosts": [], "files": [], "notes": []}
     if inputs.failure:
         return {**nothing, "refusal": inputs.failure}
     obstacles = [*inputs.missing, *([] if inputs.maintenance else [_NO_MAINTENANCE])]
@@ -152,7 +154,11 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
     mounts |= find_mounts(inputs.looks.values())
     groups = with_mounts(groups, mounts)
     nodes = [node for group in groups for node in group.nodes]
-    nothing["calls"] = calls("look", nodes, visited)
+    answering = [host for host, look in inputs.looks.items() if look.has_answered]
+    files = [*files_of(nodes, visited), *sentinel_files(groups, answering, mounts)]
+    # Every task of the run carries the finished plan.
+    nothing["files"] = [] if inputs.answers else list(map(asdict, files))
+    nothing["sentinels"] = sentinels = sorted({sentinel.address for group in groups for sentinel in group.sentinels})
     nothing["unmatched_pids"] = [str(it.process.pid) for group in groups for it in group.sentinels if not it.host]
     obstacles += [_after_deadline(inputs), _outside_limit(left, inputs.selected or left)]
     obstacles += ["" if is_resumed else _existing_cordons(cordoned), *_held_nodes(inputs), *unsafe, *doomed]
@@ -166,14 +172,13 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
             f"AWX may delete the state file {inputs.state_path} with this job, and then a stopped run cannot resume. Set "
             "rolling_state_file to a path that is exposed to isolated jobs (docs/guides/awx.md#keep-reports-and-state)."
         )
-    sentinels = sorted({sentinel.address for group in groups for sentinel in group.sentinels})
     in_turn = [host for batch in order for host in batch]
     own = [host for host in wanted if inputs.looks.get(host, inputs).maintenance not in READY_MADE]
     answers = [replace(it, has_own_tasks=it.item.host in own) for it in inputs.answers]
     unsaved_roles = unsaved_role_warnings(groups, answers, in_turn, inputs.rewrite_config)
     edits, edit_lines = survey(answers, visited, wanted)
     record = replace(
-        with_looks(record, inputs.looks),
+        with_differences(with_looks(record, inputs.looks), answers, ()),
         is_open=True,
         mounts={address: asdict(mount) for address, mount in mounts.items()},
         # What an interrupted run's watcher has seen is not known.
@@ -184,6 +189,7 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         blocked_before=_list_blocked_before(inputs, groups, record),
     )
     edit_lines += left_out(groups, visited, left)
+    edit_lines += erased_sentinel_edits(it for it in answers if it.item.host not in (*in_turn, *record.done))
     refused = refused_writes(inputs.masters, [group.restored(record.in_hand) for group in groups], in_turn)
     warnings = [f"Warning: {refused}"] if refused else []
     warnings += [*warn_of_unmatched_sentinels(groups), *(repair.warning for repair in repairs)]
@@ -206,13 +212,13 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
             *description,
             *again,
             *plan_lines(groups, order, record, inputs.looks, inputs.give_back),
+            *restart_lines(it for it in answers if it.item.host in in_turn),
             *outsiders,
             *warnings,
             *(f"Warning: {doubt}" for doubt in doubts),
             *edit_lines,
         ],
         "state": record.as_result(),
-        "sentinels": sentinels,
         "resolved": {host: list(addresses) for host, addresses in resolved.items()},
     }
 

@@ -124,7 +124,7 @@ def _other_machine(look: Look, groups: Sequence[MasterGroup], host: str, waivers
 
 
 def _lacks(look: Look) -> Iterator[Finding]:
-    if look.needs_host and look.facts.within and look.facts.user:
+    if look.needs_host and look.facts.units_of_servers and look.facts.user:
         yield Finding(
             f"{look.maintenance} runs as {look.facts.user}, and normally needs root. Check ansible_become and ansible_become_user."
         )

@@ -10,16 +10,18 @@ from __future__ import annotations
 
 import ipaddress
 import json
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, fields, replace
 from typing import Any
 
+from ....module_utils._host.comparison import UNSAVED
 from ....module_utils._model.abridged import abridged
 from ....module_utils._model.formats import STATE_FORMAT, FormatError, require_format
 from ..._common.host_match import LookUp, host_of, host_part, resolved_hosts
 from ..._common.results import Result
 from ..._records.move import Move, read_move
 from ..._records.parser import parse
+from ..pending_edits import Answer, Difference
 from .groups import MasterGroup, RefusalError
 from .look import Look
 from .losses import Stock
@@ -80,7 +82,7 @@ class Record:
         sentinels: Every Sentinel. The one that the operator has named may be stopped when a run resumes.
         asked_sentinels: Those that the operator has named.
         is_open: Whether the last report of the maintenance is still to be written.
-        checksums: The checksums of the nodes' config files, or of each host's maintenance, at the last plan.
+        checksums: The checksums of the servers' units, or of each host's maintenance, at the last plan.
         servers: Whether each server on the hosts that were begun has been restarted, and its versions.
         units: Address of a server -> its own unit of systemd, or its container. A server that is stopped no longer shows that.
         owners: Address of a server -> the package of its program. ``config_files`` has its file.
@@ -91,6 +93,7 @@ class Record:
         mounts: Address of a node in a container -> the fields of its ``Mount``, which a stopped container does not show.
         dependents: Host -> the units that its unfinished restart may have stopped together with its servers.
         before: What the servers on the hosts in ``in_hand`` could do before the first attempt at those hosts.
+        differences: Address of a node on those hosts -> its unsaved values. Address of a Sentinel -> its pending edits.
         refused_questions: The commands that a server has refused to the run, and of which the run has told.
         has_unsure_roles: Whether a node may have restarted as a second master without the run seeing it.
     """
@@ -126,6 +129,7 @@ class Record:
     mounts: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     dependents: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     before: Stock = field(default_factory=Stock)
+    differences: Mapping[str, tuple[Difference, ...]] = field(default_factory=dict)
     refused_questions: tuple[str, ...] = ()
     has_unsure_roles: bool = False
 
@@ -199,7 +203,15 @@ def _as_json(value: Any) -> Any:
         return {key: part for key, part in vars(value).items() if part}
     if isinstance(value, tuple):
         return list(map(_as_json, value))
-    return value.as_result() if isinstance(value, Move) else asdict(value) if isinstance(value, Outcome) else value
+    if isinstance(value, Mapping):
+        return {key: _as_json(part) for key, part in value.items()}
+    return (
+        value.as_result()
+        if isinstance(value, Move)
+        else asdict(value)
+        if isinstance(value, (Outcome, Difference))
+        else value
+    )
 
 
 def _invalid_state_error(cause: str) -> StateFileError:
@@ -344,6 +356,21 @@ def with_looks(record: Record, looks: Mapping[str, Look]) -> Record:
         },
         packages={**record.packages, **{host: it for host, it in versions.items() if it}},
     )
+
+
+def with_differences(record: Record, answers: Iterable[Answer], hosts: Collection[str]) -> Record:
+    """Return the state with the unsaved values of the nodes on ``hosts``, and the pending edits of all Sentinels.
+
+    What was noted earlier stays once a restart or a switchover may have erased it.
+    """
+    found = dict(record.differences)
+    for host, server, comparison in ((it.item.host, *row) for it in answers for row in it.comparisons.items()):
+        may_be_erased = (record.moves or record.pending) if comparison.is_sentinel else host in record.in_hand
+        new = [it for it in comparison.differences if comparison.is_sentinel or (it.kind == UNSAVED and host in hosts)]
+        found[server] = tuple(
+            {it.name: it for it in (*(found.get(server, ()) if may_be_erased else ()), *new)}.values()
+        )
+    return replace(record, differences={server: it for server, it in found.items() if it})
 
 
 def finish(record: Record, done: Iterable[str]) -> Record:

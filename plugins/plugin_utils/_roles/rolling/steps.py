@@ -10,11 +10,11 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any, Callable
 
 from ..._common.results import Result
-from . import comparisons, copies, stop, switchovers, waits
+from . import comparisons, copies, erased, stop, switchovers, waits
 from .groups import RefusalError
 from .state_file import explain
 from .turn import StopError, Turn
@@ -33,9 +33,10 @@ STEPS: Mapping[str, Callable[[Turn], None]] = {
     "verify": waits.verify,
     "verify_again": waits.verify_again,
     "prove": comparisons.prove,
+    "restore_sentinel_edits": erased.restore_sentinel_edits,
+    "check_folders": comparisons.check_folders,
     "check_takeover": comparisons.check_takeover,
     "copy_to_uncordon": copies.copy_to_uncordon,
-    "check_folders": comparisons.check_folders,
     "uncordon": switchovers.uncordon,
     "release": comparisons.release,
 }
@@ -71,10 +72,6 @@ class Steps(Turn):
         for stage in ("before", "maintenance", "after"):
             failed = (f"{host}: {it[stage]}" for host, it in task_failures.items() if it.get(stage))
             self.note_failure(stage, "; ".join(failed))
-
-    def receive(self, results: Iterable[Result]) -> None:
-        """Take the ``results`` of the calls that the last task has asked for."""
-        copies.receive(self, results)
 
     def with_shown_move(self, row: Result) -> dict[str, Any]:
         """Return the state with the result of a switchover whose drain is still running."""

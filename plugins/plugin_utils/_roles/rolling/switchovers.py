@@ -41,12 +41,12 @@ def finish(turn: Turn) -> None:
 def check(turn: Turn) -> None:
     """Check that the hosts can be taken down, make the plan for them, and print which masters will move."""
     servers = list(turn.batch.servers)
-    topology = turn.topology(_lock={"maintained": servers}, _abilities=servers)
+    topology = turn.topology(_lock={"maintained": servers}, _abilities=servers, _running=servers)
     _make_plan(turn, topology)
     warnings = take_stock(turn, topology)
     if await_aof(turn, topology, "look"):
         # The servers may have changed during the wait, and not_after may have passed.
-        topology, turn.progress.batch = turn.topology(), replace(turn.batch, began_at=turn.now())
+        topology, turn.progress.batch = turn.topology(_running=servers), replace(turn.batch, began_at=turn.now())
         _make_plan(turn, topology)
     if turn.plan.moves:
         _make_plan(turn, topology, turn.check_health([move.name for move in turn.plan.moves], "before"))

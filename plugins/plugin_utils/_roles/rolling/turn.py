@@ -17,7 +17,7 @@ from ..._records.health import Health, Topology
 from ..._records.move import Move
 from ..._records.parser import parse
 from ..._records.task import TaskResult
-from ..pending_edits import Answer
+from ..pending_edits import Hosts
 from .batch import Batch, Takedown
 from .groups import MasterGroup, Node
 from .held import Held
@@ -39,7 +39,6 @@ class Progress:
         state: The content of the state file, with what the steps have added since it was written.
         plan: What the step ``check`` has decided.
         stage: Where the first failure happened, as a key of ``STAGES``. ``failure`` is its message.
-        calls: The calls of the script that copies or restores redis.conf, which the role makes before the next step.
         copied: The nodes whose redis.conf is still to be restored.
         watcher: What finds the watcher of the nodes again.
         doubts: The nodes that may have lost writes at their restart, by the key under which the visit records them.
@@ -59,7 +58,6 @@ class Progress:
     plan: Takedown = field(default_factory=Takedown)
     stage: str = ""
     failure: str = ""
-    calls: tuple[Result, ...] = ()
     copied: tuple[Node, ...] = ()
     watcher: Result = field(default_factory=dict)
     doubts: Result = field(default_factory=dict)
@@ -86,11 +84,11 @@ class Turn:
         store: Writes the state file. Returns why that has failed, or an empty text.
         show: Prints lines.
         now: The time in UTC.
+        files: Reaches the servers' files.
         restarts: What the restart of the services has told, by host.
         images: The image of each server in a container on the hosts, after their maintenance.
         whys: What each host has last shown about its servers that are not back.
         shown_moves: The switchovers whose results a drain has printed so far.
-        answers: The results of the calls that the last task has asked for.
         seen: The last topology that this task has asked for, unless a drain has outdated it.
     """
 
@@ -101,11 +99,11 @@ class Turn:
     store: Callable[[Result], str]
     show: Callable[[list[str]], None]
     now: Callable[[], str]
+    files: Hosts
     restarts: Mapping[str, Restart] = field(default_factory=dict)
     images: Mapping[str, str] = field(default_factory=dict)
     whys: Sequence[Why] = ()
     shown_moves: list[Move] = field(default_factory=list)
-    answers: Sequence[Answer] = ()
     seen: Topology | None = None
 
     @property

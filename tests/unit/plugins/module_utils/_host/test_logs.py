@@ -12,7 +12,7 @@ import time
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._host import logs
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.config import read_settings, source_of
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.config import last_value, read_files, source_of
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.machine import Machine
 
 NOW_S, HOUR_S = 1_799_181_650, 3600
@@ -157,8 +157,8 @@ def test_last_value_counts_also_in_a_file_that_is_included_last_and_in_a_mount(t
         b"# caf\xe9\r\nlogfile first\r\ndir /data\r\nINCLUDE '/data/more*.conf'\r\nport 2\r\n"
     )
     (tmp_path / "more.conf").write_text('  logfile "my log"\nport 1\ninclude redis.conf.d\ninclude /data/more.conf\n')
-    settings = read_settings(Machine(None), "/data/redis.conf", {"/data": str(tmp_path)})
-    assert (settings["logfile"], settings["port"]) == ("my log", "2")
+    files = read_files(Machine(None), str(tmp_path / "redis.conf"), lambda it: source_of(it, {"/data": str(tmp_path)}))
+    assert (last_value(files.lines, "logfile"), last_value(files.lines, "port")) == ("my log", "2")
 
 
 @pytest.mark.parametrize(

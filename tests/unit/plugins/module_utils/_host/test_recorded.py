@@ -109,10 +109,18 @@ def test_question_that_fails_is_no_answer(failing, answer, told):
 
 def test_units_and_packages_of_debian():
     facts = ask("debian", "packages")
-    assert (list(facts.own.values()), facts.unit["redis"]) == (["redis-server", "redis-sentinel"], "redis-server")
+    assert (sorted((it.own_unit for it in facts.process if it.own_unit), reverse=True), facts.unit["redis"]) == (
+        ["redis-server", "redis-sentinel"],
+        "redis-server",
+    )
     assert (facts.disabled, facts.dependent["redis-server"]) == ({"redis-sentinel": "disabled"}, ("app", "web"))
-    assert ("nope" in facts.service, facts.by_hand, facts.container, facts.unanswered) == (False, (), (), ())
-    assert (set(facts.owner.values()), facts.held, facts.unlisted) == ({"redis-tools"}, ("redis-sentinel",), ("nope",))
+    assert ("nope" in facts.service, facts.container, facts.unanswered) == (False, (), ())
+    assert not any(it.is_by_hand for it in facts.process)
+    assert ({it.package for it in facts.process if it.unit}, facts.held, facts.unlisted) == (
+        {"redis-tools"},
+        ("redis-sentinel",),
+        ("nope",),
+    )
     assert facts.own_package == tuple(facts.available) == ("redis-sentinel", "redis-server", "redis-tools")
     assert facts.available["redis-server"] == f"{facts.installed['redis-server']}+lab1"
     assert sorted(it.ports for it in facts.process) == [("26379",), ("6379",), ("7000",)]
@@ -126,7 +134,7 @@ def test_packages_of_rpm():
 
 def test_server_in_the_unit_of_ssh_was_started_by_hand():
     facts = ask("debian", "by hand")
-    assert (facts.within, facts.own) == ({facts.by_hand[0]: "ssh"}, {})
+    assert [(it.unit, it.is_by_hand, it.own_unit) for it in facts.process if it.unit] == [("ssh", True, "")]
 
 
 @pytest.mark.parametrize(

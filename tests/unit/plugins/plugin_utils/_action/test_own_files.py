@@ -5,12 +5,15 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 from ansible import constants
 from ansible.errors import AnsibleConnectionFailure
 from ansible.playbook.block import Block
 from ansible.playbook.play_context import PlayContext
 from ansible_collections.redis_ha.sentinel.plugins.action.failover import ActionModule
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.own_files import OwnFiles
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.pending_edits import NodeFile
 from unit.actions import Started
 from unit.inventory import NoTemplates, site
@@ -18,6 +21,13 @@ from unit.inventory import NoTemplates, site
 PATH = "/etc/redis/redis.conf"
 FILES = [NodeFile(host, PATH, 7, address=f"{host}:6379") for host in ("stg1", "stg2")]
 COPIED, NO_ROUTE = f"copied {PATH}\n", AnsibleConnectionFailure("no route")
+NO_TTY = "sudo: sorry, you must have a tty to run sudo"
+RUNNING = {file.address: {"may_have_set_users": True} for file in FILES}
+UNSAVED = {"differences": [{"name": "maxmemory", "kind": "unsaved", "runs": "2097152", "saved": "0"}]}
+
+
+def compared(host, **comparison):
+    return f"compared {json.dumps({f'{host}:6379': comparison})}"
 
 
 class OwnPlay(Started):
@@ -34,19 +44,21 @@ class OwnPlay(Started):
         def execute(action, command, **_options):
             host, connection = action._task.delegate_to, action._connection
             self.logins.add((connection.transport, connection.become.name))
-            self.calls.setdefault(host, []).append(command.partition(" -- ")[2].split()[0])
+            self.calls.setdefault(host, []).append((command.partition(" -- ")[2] or "compare").split()[0])
             if isinstance(answer := self.answers[host].pop(0), Exception):
                 raise answer
+            if answer == NO_TTY and "-tt" not in connection.get_option("ssh_extra_args"):
+                return {"rc": 1, "stdout": "", "stderr": answer}
             return {"rc": 0, "stdout": answer, "stderr": ""}
 
         monkeypatch.setattr(ActionModule, "_low_level_execute_command", execute)
 
-    def keeping(self, **answers):
+    def keeping(self, running=None, **answers):
         self.answers = answers
-        return self.plugin.keeping(FILES, self.variables)
+        return OwnFiles(self.plugin, self.variables).keeping(FILES, running or {})
 
     def has_left_copies(self):
-        return self.plugin.has_left_copies(self.variables)
+        return OwnFiles(self.plugin, self.variables).has_left_copies()
 
 
 @pytest.fixture
@@ -56,10 +68,11 @@ def play(monkeypatch, tmp_path):
 
 
 def test_hosts_are_reached_by_the_connection_of_the_play_and_only_an_edited_file_gets_its_content_back(play):
-    with play.keeping(stg1=[COPIED, ""], stg2=[f"{COPIED}unedited {PATH}\n", ""]):
+    running = {file.address: {"may_have_set_users": False} for file in FILES}
+    with play.keeping(running, stg1=[COPIED, compared("stg1"), ""], stg2=[f"{COPIED}unedited {PATH}\n", "", ""]):
         assert play.has_left_copies()
     assert play.logins == {("ssh", "sudo")}
-    assert play.calls == {"stg1": ["keep", "put_back_edits"], "stg2": ["keep", "put_back_mode"]}
+    assert play.calls == {"stg1": ["keep", "compare", "put_back"], "stg2": ["keep", "compare", "put_back_mode"]}
     assert (play.terminal.errors, play.has_left_copies()) == ([], False)
 
 
@@ -75,7 +88,7 @@ def test_host_that_is_unreachable_or_has_left_the_play_gets_one_warning_and_no_s
 
 
 def test_copy_on_a_host_that_is_lost_during_the_switchover_waits_for_the_next_run(play):
-    with play.keeping(stg1=[COPIED, NO_ROUTE], stg2=[COPIED, ""]):
+    with play.keeping(stg1=[COPIED, NO_ROUTE], stg2=[f"{COPIED}unedited {PATH}", ""]):
         assert play.terminal.errors == []
     assert play.terminal.errors == [f"On stg1, the next run will restore the pending edits of {PATH}: no route"]
     assert play.has_left_copies()
@@ -85,4 +98,38 @@ def test_copy_on_a_host_that_is_lost_during_the_switchover_waits_for_the_next_ru
 def test_files_are_put_back_after_an_error_but_not_while_the_module_may_still_run(play, end, is_put_back):
     with pytest.raises(end), play.keeping(stg1=[COPIED, ""], stg2=[COPIED, ""]):
         raise end
-    assert ("put_back_edits" in play.calls["stg1"], play.has_left_copies()) == (is_put_back, not is_put_back)
+    assert ("put_back" in play.calls["stg1"], play.has_left_copies()) == (is_put_back, not is_put_back)
+
+
+def test_rewrite_stays_if_the_comparison_knows_of_no_edit_and_otherwise_the_unsaved_values_are_named(play):
+    stg1 = [COPIED, compared("stg1", is_unedited=True, **UNSAVED), "", compared("stg1")]
+    with play.keeping(RUNNING, stg1=stg1, stg2=[COPIED, compared("stg2"), compared("stg2", **UNSAVED), ""]):
+        assert play.terminal.errors == []
+    assert play.calls["stg1"] == ["keep", "compare", "put_back_mode", "compare"]
+    assert play.calls["stg2"] == ["keep", "compare", "compare", "put_back"]
+    (said,) = play.terminal.errors
+    assert said.startswith(
+        f"On stg2, the node differs from {PATH}, so a restart will change maxmemory 2mb -> 0 (unsaved)"
+    )
+
+
+def test_hosts_without_python_get_their_files_back_and_share_one_warning_that_quotes_nothing(play):
+    with play.keeping(RUNNING, stg1=[COPIED, "requirepass secret", ""], stg2=[COPIED, "", ""]):
+        pass
+    (said,) = play.terminal.errors
+    assert (said.startswith("On stg1, stg2, "), "python3 is missing" in said, "secret" in said) == (True, True, False)
+    assert play.calls["stg1"] == ["keep", "compare", "put_back"]
+
+
+@pytest.mark.parametrize(("verdict", "calls"), [("resume", []), ("renew", ["renew"]), ("", ["set_aside"])])
+def test_copy_of_a_killed_run_is_set_aside_unless_the_comparison_decides_otherwise(play, verdict, calls):
+    play.variables["ansible_play_hosts"] = ["stg1"]
+    with play.keeping(RUNNING, stg1=[f"left {PATH}\n{COPIED}", compared("stg1", verdict=verdict), "", "", ""]):
+        assert play.calls["stg1"] == ["keep", "compare", *calls]
+
+
+def test_sudo_that_needs_a_terminal_is_given_one(play):
+    play.variables["ansible_play_hosts"] = ["stg1"]
+    with play.keeping(stg1=[NO_TTY, COPIED, ""]):
+        pass
+    assert play.calls["stg1"] == ["keep", "keep", "put_back"]

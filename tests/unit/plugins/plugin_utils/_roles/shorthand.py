@@ -12,13 +12,22 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.c
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.look import Facts
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.why import Seen
 
+OF_A_SERVER = re.compile(r"^(within|own|owner|by_hand|stale|current) (\d+) ?(.*)", re.M)
+"""These lines fill the record of the server with that PID."""
+
 
 def answered(lines: str) -> dict[str, Any]:
     """The fields of a `Look` for these facts. The line `container NAME` begins the fields of a container."""
     own, *parts = re.split(r"^(?=container )", lines, flags=re.M)
+    facts = _fields(Facts, OF_A_SERVER.sub("", own))
+    servers = {it["pid"]: it for it in facts.get("process", ())}
+    for word, pid, name in OF_A_SERVER.findall(own):
+        fields = {"within": {"unit": name}, "own": {"has_own_unit": True}, "owner": {"package": name}}
+        fields |= {"by_hand": {"is_by_hand": True}, "stale": {"is_stale": True}, "current": {"is_stale": False}}
+        servers.setdefault(pid, {"pid": pid, "own_pid": pid}).update(fields[word])
     return {
         "has_answered": True,
-        "facts": {**_fields(Facts, own), "container": [_fields(Container, it) for it in parts]},
+        "facts": {**facts, "process": list(servers.values()), "container": [_fields(Container, it) for it in parts]},
     }
 
 

@@ -20,6 +20,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.health 
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import Move
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move_back import plan_failback
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.pending_edits import Answer, script_arguments
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.batch import (
     Batch,
     Takedown,
@@ -499,7 +500,25 @@ def names(plan: Takedown) -> list[str]:
 
 
 STEPS = ("finish", "check", "drain", "verify", "prove", "uncordon", "release")
+AFTER_A_QUERY = ("copy_without_hook", "restore_sentinel_edits", "check_folders", "check_takeover")
 HOOK_AFTER = {"check": "before", "drain": "maintenance", "verify": "after"}
+
+
+class Files:
+    """Stands in for the hosts. `calls` has the action, the host and the other arguments of each call of the script."""
+
+    def __init__(self):
+        self.calls, self.answers = [], {}
+
+    def run_script(self, actions):
+        self.calls += [(it[0], host, *it[1:]) for host, it in script_arguments(actions).items()]
+        return [parse(Answer, it) for action in set(actions.values()) for it in self.answers.get(action, ())]
+
+    def look(self, files, _running, writes_note):
+        return self.run_script(dict.fromkeys(files, "look"))
+
+    def copy(self, files, _running):
+        return self.run_script(dict.fromkeys(files, "copy"))
 
 
 class Visit:
@@ -513,13 +532,14 @@ class Visit:
     """
 
     def __init__(self, seen=None, steps=STEPS, fails_at=-1, failed_stage="", lost=(), must_restart=(), **options):
-        self.seen, self.fails_at = seen or at(["redis-1"]), fails_at
+        self.seen, self.fails_at, self.files = seen or at(["redis-1"]), fails_at, Files()
+        self.files.answers = self.seen.get("on_hosts", {})
         self.calls, self.arguments, self.written, self.lines, self.stopped = [], {}, [], [], {"stage": "", "msg": ""}
         limits = dict.fromkeys(("max_parallel", "max_lag_bytes", "timeout", "stall_timeout"), 5) | {"poll_interval": 0}
         options = {**limits, "rewrite_config": True, "cordon": True, "postcheck": True, "min_sentinels": 2, **options}
         options = {"before_tasks": "", "after_tasks": "", **options}
         progress = Progress(parse(Batch, self.seen), self.seen["state"])
-        effects = (self.module, self.store, self.lines.extend, lambda: LATER)
+        effects = (self.module, self.store, self.lines.extend, lambda: LATER, self.files)
         restarts = {host: Restart("1", True, {}, {}) for host in must_restart}
         self.steps = Steps(progress, options, {"timeout": 77}, *effects, restarts)
         try:
@@ -533,13 +553,13 @@ class Visit:
         self.state = self.stopped.get("state", self.steps.progress.state)
 
     def run(self, step):
-        """Run a step as the next task does, and return the calls of the script that it asks for."""
+        """Run a step as the next task does, and return the calls of the script that it makes."""
         self.steps.progress = parse(Progress, json.loads(json.dumps(asdict(self.steps.progress))))
         # Only these steps follow a query in their task.
-        self.steps.seen = self.steps.seen if step in ("copy_without_hook", "check_takeover") else None
-        self.steps.receive([])
+        self.steps.seen = self.steps.seen if step in AFTER_A_QUERY else None
+        self.files.calls = []
         self.steps.run(step)
-        return self.steps.progress.calls
+        return self.files.calls
 
     def fails(self, call):
         self.calls.append(call)
@@ -1144,13 +1164,6 @@ def test_interrupted_switchover_offers_no_failback_to_older_version(new_master: 
     assert (move.interrupted, move.is_reversible) == (True, is_offered)
 
 
-def test_config_difference_note_is_marked_as_predating_old_master_maintenance() -> None:
-    notes = ("192.0.2.2:6379 differs from the master in maxmemory", "another note")
-    moved = Move("shop", "switched", old_master="192.0.2.1:6379", new_master="192.0.2.2:6379", notes=notes)
-    (stored,) = with_results(Record(), (), [moved], "a run", is_later=False).moves
-    assert stored.notes == (f"seen before the old master was maintained: {notes[0]}", notes[1])
-
-
 def with_files(numbers: Sequence[int] = (1, 2, 3)) -> dict[str, Any]:
     view = master(6379, numbers)
     for row_of_node in view["nodes"]:
@@ -1159,11 +1172,18 @@ def with_files(numbers: Sequence[int] = (1, 2, 3)) -> dict[str, Any]:
     return {"shop": view}
 
 
+def differing(host: str, *differences: tuple[str, ...], server: str = "", **more: Any) -> dict[str, Any]:
+    """The answer of a host whose server has these differences, each as name, kind, running and saved value."""
+    rows = [dict(zip(("name", "kind", "runs", "saved"), it, strict=False)) for it in differences]
+    comparison = {"differences": rows, "has_command_line": True, **more}
+    return answer(host, "kept /a", comparisons={server or f"192.0.2.{host[-1]}:6379": comparison})
+
+
 def answer(host: str, stdout: str = "", **more: Any) -> dict[str, Any]:
     return {"item": {"host": host}, "rc": 0, "stdout": stdout, **more}
 
 
-@pytest.mark.parametrize("access", ["kept 1", "unreachable"])
+@pytest.mark.parametrize("access", ["kept", "unreachable"])
 def test_plan_names_files_that_the_server_may_not_replace(access: str) -> None:
     found = plan(asked(with_files(), answers=[answer("redis-1", f"read_only /a\n{access} /a\n")]))
     assert [line for line in found["lines"] if "/a" in line] == [
@@ -1174,7 +1194,7 @@ def test_plan_names_files_that_the_server_may_not_replace(access: str) -> None:
 @pytest.mark.parametrize(
     ("node", "seen", "wanted", "is_warned"),
     [
-        ({}, "kept 1 /a", "", False),
+        ({}, "kept /a", "", False),
         ({}, "read_only /a", "", True),
         ({"config_file": ""}, "", "", True),
         ({"config_file": ""}, "", "redis-1", False),
@@ -1191,17 +1211,17 @@ def test_plan_warns_that_a_node_which_cannot_save_its_role_may_restart_as_a_seco
 
 
 def test_warning_of_a_second_master_blames_rewrite_config_and_not_a_writable_file() -> None:
-    found = plan(asked(with_files(), rewrite_config=False, answers=[answer("redis-2", "kept 1 /a")]))
+    found = plan(asked(with_files(), rewrite_config=False, answers=[answer("redis-2", "kept /a")]))
     (warning,) = (note for note in found["notes"] if "second master" in note)
     assert "a node is not told to save its role (rewrite_config=false)" in warning
     assert "Set rewrite_config=true" in warning
 
 
 def test_plan_checks_selected_hosts_and_reports_where_pending_config_edits_are_kept() -> None:
-    look = {"action": "look", "arguments": "look '/etc/my redis.conf' 7 ''", "files": "/etc/my redis.conf"}
-    assert plan(asked(with_files(), wanted="redis-2"))["calls"] == [{"host": "redis-2", **look}]
+    (file,) = plan(asked(with_files(), wanted="redis-2"))["files"]
+    assert (file["host"], file["path"], file["pid"]) == ("redis-2", "/etc/my redis.conf", 7)
     answers = [
-        answer("redis-1", "kept 1 /a\r\noverridden hz /a\r\nunreachable /b\r\n"),
+        answer("redis-1", "kept /a\r\nunreachable /b\r\n", comparisons={"a": {"shadowed": ["hz"]}}),
         answer("redis-2", "unreachable /b\n"),
         answer("redis-3", rc=None, msg="Missing sudo password"),
     ]
@@ -1221,13 +1241,6 @@ def test_plan_checks_selected_hosts_and_reports_where_pending_config_edits_are_k
         found["lines"][-1]
         == "redis-3: cannot keep pending edits of its configuration, so a switchover may erase them: Missing sudo password"
     )
-    # Up to ansible-core 2.18 that failure ends the loop over all hosts.
-    found = plan(asked(with_files(), answers=[{"msg": "Missing sudo password"}]))
-    assert found["edits"]["hosts"] == []
-    assert (
-        found["lines"][-1]
-        == "all hosts: cannot keep pending edits of its configuration, so a switchover may erase them: Missing sudo password"
-    )
 
 
 @pytest.mark.parametrize(
@@ -1242,18 +1255,25 @@ def test_plan_checks_selected_hosts_and_reports_where_pending_config_edits_are_k
 def test_edits_are_kept_on_each_host_that_a_switchover_rewrites(wanted, limit, visited, named) -> None:
     said = ": is outside --limit, so a switchover may erase any pending edits of /etc/my redis.conf"
     found = plan(asked(with_files(), wanted=wanted, selected=limit))
-    assert [call["host"] for call in found["calls"]] == found["edits"]["hosts"] == [f"redis-{it}" for it in visited]
+    assert [file["host"] for file in found["files"]] == found["edits"]["hosts"] == [f"redis-{it}" for it in visited]
     assert [line.removesuffix(said) for line in found["lines"] if "may erase" in line] == named
 
 
 @pytest.mark.parametrize(
-    ("maintenance", "checksum", "is_repeated"), [("restart", 2, True), ("restart", 1, False), ("upgrade", 2, False)]
+    ("maintenance", "kind", "is_repeated"),
+    [
+        ("restart", "pending", True),
+        ("restart", "unknown", True),
+        ("restart", "unsaved", False),
+        ("restart", "overridden", False),
+        ("upgrade", "pending", False),
+    ],
 )
 def test_resumed_restart_repeats_finished_host_whose_config_has_changed(
-    maintenance: str, checksum: int, is_repeated: bool
+    maintenance: str, kind: str, is_repeated: bool
 ) -> None:
-    first = plan(asked(with_files(), maintenance=maintenance, answers=[answer("redis-2", "kept 1 /a")]))
-    state, answers = {**first["state"], "done": ["redis-2"]}, [answer("redis-2", f"kept {checksum} /a")]
+    first = plan(asked(with_files(), maintenance=maintenance, answers=[differing("redis-2")]))
+    state, answers = {**first["state"], "done": ["redis-2"]}, [differing("redis-2", ("hz", kind, "10", "20"))]
     resumed = plan(asked(with_files(), maintenance=maintenance, state=state, answers=answers))
     assert resumed["order"] == ["redis-2"] * is_repeated + ["redis-3", "redis-1"]
     assert ("redis-2: is maintained again, because its configuration has changed" in resumed["lines"]) == is_repeated
@@ -1264,19 +1284,18 @@ def visit_with_files(host: str, lent: Any = None, steps: Any = ("check",), state
     return Visit(at([host], topology={"masters": with_files()}, edits=edits, state=state), steps, **options)
 
 
-def test_config_backup_and_role_update_share_one_call_without_drain_or_cordon() -> None:
+def test_role_is_written_at_once_without_drain_or_cordon() -> None:
     visit = visit_with_files("redis-2", cordon=False)
-    (call,) = visit.run("copy_to_drain")
-    assert (call["action"], call["arguments"].endswith("6379'")) == ("set_role", True)
-    assert visit.run("put_back_with_role") == ()
+    assert [(call[0], call[-1]) for call in visit.run("copy_to_drain")] == [("copy", ""), ("put_back", "::1 6379")]
+    assert visit.run("put_back_with_role") == []
 
 
 @pytest.mark.parametrize("is_lent", [False, True])
 def test_without_rewrite_config_only_a_read_only_file_gets_a_role_for_the_restart(is_lent: bool) -> None:
     lent = {"redis-2": ["/etc/my redis.conf"]} if is_lent else {}
     visit = visit_with_files("redis-2", lent, cordon=False, rewrite_config=False)
-    (call,) = visit.run("copy_to_drain")
-    assert (call["arguments"].endswith("6379'"), visit.steps.has_cleanup()) == (is_lent, is_lent)
+    _copy, call = visit.run("copy_to_drain")
+    assert (call[-1].endswith("6379"), visit.steps.has_cleanup()) == (is_lent, is_lent)
 
 
 def test_headline_warns_of_node_that_restarted_as_second_master() -> None:
@@ -1296,26 +1315,28 @@ def test_headline_warns_of_node_that_restarted_as_second_master() -> None:
 )
 def test_config_files_are_backed_up_and_restored_around_config_rewrite(batch: str, step: str, hosts: list[str]) -> None:
     visit = visit_with_files(batch)
-    assert [(call["action"], call["host"]) for call in visit.run(step)] == [("copy", host) for host in hosts]
+    assert [call[:2] for call in visit.run(step)] == [("copy", host) for host in hosts]
     calls = visit.run("put_back_with_role")
-    assert [(call["action"], call["host"]) for call in calls] == [("put_back", host) for host in hosts]
-    assert [call["host"] for call in calls if call["arguments"].endswith("'::1 6379'")] == [batch]
+    assert [call[:2] for call in calls] == [("put_back", host) for host in hosts]
+    assert [call[1] for call in calls if call[-1] == "::1 6379"] == [batch]
 
 
 def test_first_host_finishes_an_interrupted_run_only_if_that_has_left_a_copy_or_a_switchover() -> None:
     killed = begin(at(["redis-1"]))
     assert plan(asked(MIXED))["interrupted"] == []
-    assert plan(asked(MIXED, answers=[answer("redis-2", "copied /a\nkept 1 /a")]))["interrupted"] == ["redis-3"]
+    assert plan(asked(MIXED, answers=[answer("redis-2", "copied /a\nkept /a")]))["interrupted"] == ["redis-3"]
     assert plan(asked(MIXED, state=killed))["interrupted"] == ["redis-1"]
 
 
 def test_failed_config_file_backup_stops_batch() -> None:
-    steps = visit_with_files("redis-1").steps
-    steps.receive([answer("redis-1", "written /a")])
+    visit = visit_with_files("redis-1")
+    visit.files.answers["copy"] = [answer("redis-2", "written /a", rc=1, stderr="cp: No space left on device\n")]
     with pytest.raises(StopError):
-        steps.receive([answer("redis-2", "written /a", rc=1, stderr="cp: No space left on device\n")])
-    said = "Stopped at redis-1, while preserving pending edits of configuration files: redis-2: cp: No space left on device. "
-    assert steps.record_stop()["msg"].startswith(said)
+        visit.run("copy_to_drain")
+    said = (
+        "while preserving pending edits of configuration files: redis-2: cp: No space left on device. Free some space"
+    )
+    assert visit.steps.record_stop()["msg"].startswith(f"Stopped at redis-1, {said}")
     assert visit_with_files("redis-2", steps=("check", "copy_to_drain"), fails_at=1).stopped["stage"] == "edits"
 
 

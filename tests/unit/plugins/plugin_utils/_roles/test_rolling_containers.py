@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import shlex
+
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.look import Look, services_to_restart
@@ -122,9 +124,9 @@ def test_edits_are_kept_in_the_source_of_the_mount(mounts, words):
     view["nodes"][0] |= {"config_file": "/etc/a.conf", "process_id": 1}
     look = look_at(NODE, {"server": {"pid": 1, "config_file": "/etc/a.conf"}}, host(f"{ON_HOST}\n{mounts}"))
     found = plan(asked({"shop": view}, looks={NODE: look}))
-    assert [call["arguments"] for call in found["calls"]] == [f"look {words} ''"]
+    assert [[it["path"], it["in_container"] or "1"] for it in found["files"]] == [shlex.split(words)]
     seen = at([NODE], topology={"masters": {"shop": view}}, edits=found["edits"])
-    assert [call["arguments"] for call in Visit(seen, ("check",)).run("copy_to_drain")] == [f"copy {words} ''"]
+    assert Visit(seen, ("check",)).run("copy_to_drain") == [("copy", NODE, *shlex.split(words), "")]
 
 
 def test_refusal_for_a_host_with_only_a_sentinel_offers_to_leave_it_out():

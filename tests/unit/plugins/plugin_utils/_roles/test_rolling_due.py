@@ -29,6 +29,10 @@ def look(host=BOTH, facts=CURRENT, **own):
     return look_at(host, {**ASKED, "checksum": "1", **own}, units("a", "b", more=OWNED + facts))
 
 
+STOPPED = look(server={"pid": 0})
+STOPPED["facts"]["process"] = []
+
+
 @pytest.mark.parametrize(
     ("stored", "seen", "ends", "line"),
     [
@@ -39,10 +43,15 @@ def look(host=BOTH, facts=CURRENT, **own):
         ({}, look(facts=f"{CURRENT}stale 33\n"), "skipped", "is left alone"),
         ({}, look(facts="current 11\n"), "due", "is due, because the run cannot tell"),
         ({}, look(has_updates=None), "due", "is due, because the run cannot tell"),
-        ({}, look(server={"pid": 0}), "skipped", "is left alone, because it is up to date, but a server is stopped"),
+        (
+            {},
+            STOPPED,
+            "skipped",
+            "is left alone, because it is up to date, but a server is stopped",
+        ),
         ({}, look(server={"pid": 0}, facts="process 11 11\n"), "due", "is due, because the run cannot tell"),
         ({}, look(server={"pid": 0}, facts="process 11 11\nstale 11\n"), "due", f"is due, because {REPLACED}"),
-        (FINISHED, look(server={"pid": 0}), "done", ""),
+        (FINISHED, STOPPED, "done", ""),
         ({}, look(has_asked_packages=False), "due", ""),
         ({"in_hand": (BOTH,)}, look(), "due", ""),
         ({"hosts": (), "skipped": (BOTH,)}, look(has_updates=True), "due", "is due"),
@@ -89,7 +98,7 @@ def test_master_stays_if_its_host_is_up_to_date_and_the_stopped_run_resumes_with
 
 
 def test_host_with_a_stopped_server_is_due_if_another_host_has_to_go_down():
-    looks = {BOTH: parse(Look, look(server={"pid": 0})), NODE: parse(Look, look(NODE, has_updates=True))}
+    looks = {BOTH: parse(Look, STOPPED), NODE: parse(Look, look(NODE, has_updates=True))}
     record, lines = with_due_hosts(Record("upgrade", (BOTH, NODE)), looks, (), keeps_done=False)
     assert (record.hosts, lines[0]) == ((BOTH, NODE), f"{BOTH}: is due, because a server is stopped")
 

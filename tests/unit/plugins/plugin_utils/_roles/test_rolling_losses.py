@@ -11,7 +11,6 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.registry import WAIVABLE
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.losses import TABLE
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.plan import plan
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.turn import StopError
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window
 from unit.plugins.plugin_utils._roles.test_rolling import Visit, answer, asked, at, with_files
 
@@ -26,6 +25,8 @@ HAS = {
         "connected_users": ["app"],
         "unixsocket": ["/run/a.sock"],
         "socket_users": [],
+        "bind": ["198.51.100.2"],
+        "used_addresses": [],
     },
     SENTINEL: {
         **{kind: ["shop"] for kind in OF_SHOP},
@@ -65,6 +66,7 @@ HARMFUL = {
     "no longer knows GET, which clients have called": ({"commands": ["slaveof"]}, {}, "takeover_settings"),
     "has lost the user app, with which": ({"users": [], "connected_users": []}, {}, "takeover_users"),
     "no longer listens on /run/a.sock": ({"unixsocket": [], "socket_users": ["app"]}, {}, "takeover_settings"),
+    "no longer listens on 198.51.100.2": ({"bind": [], "used_addresses": ["198.51.100.1"]}, {}, "takeover_settings"),
     "now has replica-priority 0": ({"priority": []}, {}, "fit_replicas"),
     f"Sentinel {SENTINEL} has lost the user app.": ({}, NO_SENTINEL_USER, "sentinel_acl"),
     "the other Sentinels' password for the user app": ({}, {"sentinel_passwords": []}, "sentinel_acl"),
@@ -84,6 +86,28 @@ def test_loss_stops_the_run_until_the_waiver_that_it_names_is_given(said):
     assert (done.stopped["stage"], said in message, f"add {waiver} to waivers" in message) == ("takeover", True, True)
     assert ("cordon" in done.calls, "is cordoned" in message) == (bool(node), bool(node))
     assert not visit(seen(), seen(node, sentinel, gets=2), waivers=waiver).stopped["stage"]
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "used", "is_stopped"),
+    [
+        ("10.1.0.2 10.2.0.2", "10.2.0.2", "10.1.0.1", True),
+        ("10.1.0.2 10.2.0.2", "10.1.0.2", "10.1.0.1", False),
+        ("10.1.0.2", "", "", False),
+        ("10.1.0.2", "*", "10.1.0.1", False),
+        ("10.1.0.2", "::*", "10.1.0.1", True),
+        ("* ::*", "", "10.1.0.1", True),
+        ("* ::*", "127.0.0.1", "10.1.0.1", True),
+        ("0.0.0.0", "10.1.0.2", "10.1.0.1", False),
+        ("127.0.0.1 ::1", "127.0.0.1", "127.0.0.1", False),
+        ("127.0.0.1 ::1", "127.0.0.1", "::1", True),
+        ("10.1.0.2", "db.example.net", "10.1.0.1", False),
+        ("10.1.0.2", "", "/run/a.sock", False),
+    ],
+)
+def test_lost_address_stops_the_run_only_if_clients_use_one_in_its_network(before, after, used, is_stopped):
+    done = visit(seen({"bind": before.split(), "used_addresses": used.split()}), seen({"bind": after.split()}))
+    assert ("Restore the setting bind" in done.stopped["msg"]) == is_stopped
 
 
 def test_deleted_user_of_a_sentinel_is_told_once():
@@ -151,16 +175,10 @@ def test_state_file_of_release_2_0_0_still_knows_the_persistence_of_the_unfinish
     ],
 )
 def test_stops_if_a_node_may_no_longer_write_its_files(before, after, waivers, said):
-    steps = visit(seen(), seen(), planned(before), waivers=waivers).steps
-    assert [call["action"] for call in steps.progress.calls] == ["look"] * bool(before)
-    stdout = "\n".join(f"{word} {FILE}" for word in after.split())
-    steps.receive([{"item": {"host": "redis-2", "action": "look"}, "stdout": stdout, "rc": 0 if after else None}])
-    if said:
-        with pytest.raises(StopError, match=said):
-            steps.run("check_folders")
-    else:
-        steps.run("check_folders")
-        assert not steps.progress.failure
+    looked = [answer("redis-2", "\n".join(f"{word} {FILE}" for word in after.split()), rc=0 if after else None)]
+    steps = ("check", "drain", "prove", "check_folders")
+    done = visit(seen(), seen(), planned(before), steps=steps, waivers=waivers, on_hosts={"look": looked})
+    assert (said in done.stopped["msg"], bool(done.stopped["msg"])) == (True, bool(said))
 
 
 @pytest.mark.parametrize(("done", "is_told"), [([], True), (["redis-3"], False)])

@@ -272,7 +272,7 @@ def test_unreachable_host_that_is_done_does_not_keep_the_run_from_resuming() -> 
 
 def test_node_that_is_stopped_during_the_plan_still_has_its_edits_kept_later() -> None:
     found = planned(NODE, {}, has("redis-server"))
-    assert (found["calls"], NODE in found["edits"]["hosts"]) == ([], True)
+    assert (found["files"], NODE in found["edits"]["hosts"]) == ([], True)
 
 
 def test_errors_about_the_state_file_show_its_path() -> None:

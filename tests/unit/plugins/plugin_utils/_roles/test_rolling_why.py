@@ -11,7 +11,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.l
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.turn import StopError
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.why import question, read_why
 from unit.plugins.plugin_utils._roles import shorthand
-from unit.plugins.plugin_utils._roles.test_rolling import Visit, at
+from unit.plugins.plugin_utils._roles.test_rolling import Visit, answer, at, visit_with_files
 from unit.plugins.plugin_utils._roles.test_rolling_readiness import BOTH, NODE, REBOOT, has, look_at, planned, units
 
 ADDRESS = "192.0.2.1:6379"
@@ -97,8 +97,10 @@ def test_server_that_is_down_does_not_hide_the_message_about_a_held_node():
 
 
 def test_stop_names_the_role_that_it_has_left_in_a_file():
-    visit = Visit(steps=("check",), cordon=False)
-    visit.steps.receive([{"item": {"host": "redis-1", "action": "put_back"}, "rc": 0, "stdout": "lent /etc/a.conf"}])
+    visit = visit_with_files("redis-1")
+    visit.files.answers["put_back"] = [answer("redis-1", "lent /etc/a.conf")]
+    for step in ("copy_to_drain", "put_back_with_role"):
+        visit.run(step)
     visit.steps.note_hosts((), {"redis-1": {"maintenance": "broken"}})
     assert "left two lines with the node's role at the end of redis-1:/etc/a.conf," in visit.steps.record_stop()["msg"]
 

@@ -101,7 +101,9 @@ def cases(name: str, alike: str, master: Node, replica: Node, differs: str, reme
     if name == "takeover_data":
         override = "Only if these data do not matter, set accept_loss to true."
     yield Case("alike", name, context(master, master, master), "ok", (alike,))
-    yield Case("another will do", name, context(master, replica, master), "warning", (detail,), remedy)
+    proviso = "If you are rolling out this change, finish the rollout. Otherwise: "
+    advice = proviso + remedy if name in ("takeover_users", "takeover_settings") else remedy
+    yield Case("another will do", name, context(master, replica, master), "warning", (detail,), advice)
     yield Case("none will do", name, context(master, replica, never), "critical", (detail,), f"{remedy} {override}")
 
 

@@ -1,0 +1,83 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Reads what servers run, so that their hosts can compare it with their files. See _host/comparison.py.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+from contextlib import closing
+from typing import Any
+
+from .._host.comparison import Node
+from .._host.directives import Line, values_of
+from .._model.address import Address
+from .._model.errors import ServerError
+from .._model.hold import is_held
+from .._model.identity import own_nodes
+from .._model.profile import parse_commands
+from .._model.settings_table import canonical_name
+from .._model.snapshot import NodeView, Snapshot
+from .pool import ConnectionPool
+
+_OF_A_SENTINEL = ("down-after-milliseconds", "failover-timeout", "parallel-syncs", "quorum")
+_SETS_SETTINGS = frozenset({"config|set", "config|resetstat"})
+_SETS_USERS = _SETS_SETTINGS | {"acl|setuser", "acl|deluser", "acl|load"}
+
+
+def read_running(
+    pool: ConnectionPool, snapshots: Collection[Snapshot], servers: Collection[str], salt: str
+) -> dict[str, Any]:
+    """Return the values of those ``servers`` that tell them, and of the nodes that share a master with one, by address.
+
+    Without ``servers``, return those of all nodes.
+    """
+    groups = (own_nodes(it) for it in snapshots)
+    nodes = {it.address: it for them in groups for it in them if it.reachable and _has_any(them, servers)}
+    answers = pool.gather(nodes, lambda address: _of_node(pool, nodes[address], salt))
+    found = {str(address): it for address, it in answers.items() if it and not isinstance(it, ServerError)}
+    sentinels = {view.address for it in snapshots for view in it.monitoring_sentinels if str(view.address) in servers}
+    answers = pool.gather(sentinels, lambda address: _of_sentinel(pool, address))
+    return found | {str(address): it for address, it in answers.items() if not isinstance(it, ServerError)}
+
+
+def _has_any(nodes: Iterable[NodeView], servers: Collection[str]) -> bool:
+    return not servers or any(str(it.address) in servers for it in nodes)
+
+
+def _pairs(reply: Any) -> dict[str, Any]:
+    return dict(zip(map(str, reply[::2]), reply[1::2]))
+
+
+def _of_node(pool: ConnectionPool, node: NodeView, salt: str) -> dict[str, Any]:
+    questions: list[tuple[object, ...]] = [
+        ("CONFIG", "GET", "*"),
+        ("ACL", "LIST"),
+        ("MODULE", "LIST"),
+        ("INFO", "commandstats"),
+    ]
+    with closing(pool.node(node.address)) as client:
+        settings, users, modules, statistics = client.query_many(questions, keep_errors=True)
+    if not isinstance(settings, list):
+        return {}
+    named = {canonical_name(name): str(value or "") for name, value in _pairs(settings).items()}
+    ours = ("replicaof", "masteruser") if is_held(node) else ("replicaof",)
+    lines: list[Line] = [(name, [value]) for name, value in named.items() if name not in ours]
+    rows = (str(it).split() for it in users) if isinstance(users, list) else ()
+    lines += [("user", words[1:]) for words in rows if words[0] == "user"]
+    loaded = map(_pairs, modules) if isinstance(modules, list) else ()
+    lines += [("loadmodule", [it["path"], *it["args"]]) for it in loaded if it.get("path")]
+    calls = parse_commands(str(statistics))
+    # Before Redis 7.0, the statistics do not tell CONFIG SET from CONFIG GET.
+    settings_set, users_set = ("config|get" not in calls or bool(calls & it) for it in (_SETS_SETTINGS, _SETS_USERS))
+    defaults = {"save": "3600 1 300 100 60 10000" if node.compatible_version >= (6, 2, 0) else ""}
+    # The controller adds the salt, which must be in no result.
+    return Node(node.info.get("run_id", ""), "", values_of(lines, salt), defaults, settings_set, users_set)._asdict()
+
+
+def _of_sentinel(pool: ConnectionPool, address: Address) -> dict[str, Any]:
+    masters = map(_pairs, pool.sentinel(address).query("SENTINEL", "MASTERS"))
+    return {f"{it['name']} {option}": str(it[option]) for it in masters for option in _OF_A_SENTINEL}

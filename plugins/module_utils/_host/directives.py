@@ -1,0 +1,119 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Brings the directives of a configuration file, and the values that a server reports, into one spelling.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+import hashlib
+import itertools
+import re
+from typing import Dict, Iterable, List, Sequence, Tuple
+
+from .._model.settings_table import canonical_name, has_secret_name
+
+Line = Tuple[str, List[str]]
+"""A directive under its canonical name, and its arguments."""
+Values = Dict[str, str]
+"""The value of each setting. A user has two entries, whose names begin with ``USER`` and ``RULES``."""
+
+USER, RULES, HASH = "user ", "rules of user ", "#"
+_WORD = re.compile(rb""" "((?:\\.|[^"\\])*)" | '((?:\\'|[^'])*)' | (\S+) """, re.X)
+_ESCAPES = {b"n": b"\n", b"r": b"\r", b"t": b"\t", b"b": b"\b", b"a": b"\a"}
+_UNITS = {"b": 1, "k": 10**3, "kb": 2**10, "m": 10**6, "mb": 2**20, "g": 10**9, "gb": 2**30}
+_CHOICES = re.compile(
+    r".*(policy|level|fsync|facility|behavior|format)|oom-score-adj|repl-diskless-load|acl-pubsub-default|enable-.*"
+    r"|tls-auth-clients.*|sanitize-dump-payload|shutdown-on-.*|rdb-version-check|supervised"
+)
+"""The settings whose value is one of a few words, in any letter case."""
+_MARKED = ("replica-priority", "min-replicas-to-write", "min-replicas-max-lag", "cluster-migration-barrier")
+"""A cordon, a fence and an override of the priority add a multiple of 10**9 to these. See _state/markers.py."""
+_SHORT_RULES = {"allkeys": "~*", "allchannels": "&*", "allcommands": "+@all", "nocommands": "-@all"}
+_RESETS = {"reset": "~%&+-#", "resetkeys": "~%", "resetchannels": "&", "resetpass": "#", "nopass": "#", "+@all": "+-", "-@all": "+-"}  # fmt: skip
+"""An ACL rule -> the signs of the earlier rules that it takes back."""
+_IMPLIED_RULES = ("-@all", "sanitize-payload", "alldbs", "on", "off", "reset", "resetkeys", "resetchannels", "resetpass")  # fmt: skip
+
+
+def parse(text: str) -> List[Line]:
+    """Split a configuration file into its directives, with quotes and escapes read as the server reads them."""
+
+    def unescaped(escape: "re.Match[bytes]") -> bytes:
+        return bytes.fromhex(escape[1].decode()) if escape[1] else _ESCAPES.get(escape[2], escape[2])
+
+    def word(double: bytes, single: bytes, plain: bytes) -> str:
+        quoted = re.sub(rb"\\x([0-9a-fA-F]{2})|\\(.)", unescaped, double) or single.replace(b"\\'", b"'")
+        return (quoted or plain).decode("utf-8", "replace")
+
+    texts = (it for it in map(str.strip, text.split("\n")) if it and not it.startswith("#"))
+    rows = ([word(*it) for it in _WORD.findall(line.encode())] for line in texts)
+    return [(canonical_name(words[0].lower()), words[1:]) for words in rows if words]
+
+
+def fingerprint(salt: str, text: str) -> str:
+    return HASH + hashlib.sha256((salt + text).encode(errors="replace")).hexdigest()[:32]
+
+
+def values_of(lines: Iterable[Line], salt: str, has_all_channels: bool = False) -> Values:
+    """Return what a server runs after it has read these lines. Whatever may be a secret is a salted hash.
+
+    With ``has_all_channels``, a user may use every channel unless its line says otherwise.
+    """
+    found: Dict[str, List[str]] = {}
+    users: Values = {}
+    for name, words in lines:
+        parts = " ".join(words).split()
+        if name == "user" and words:
+            login, rules = _user(["&*"] * has_all_channels + words[1:], salt)
+            users.update({USER + words[0]: login, RULES + words[0]: rules})
+        elif name == "client-output-buffer-limit":
+            for at in range(0, len(parts), 4):
+                found[f"{name} {canonical_name(parts[at].lower())}"] = parts[at + 1 : at + 4]
+        elif name == "save":
+            found[name] = [*found.get(name, ()), *parts] if parts else []
+        elif name in ("loadmodule", "rename-command"):
+            found[name] = sorted([*found.get(name, ()), repr(words)])
+        else:
+            found[name] = words if has_secret_name(name) else parts
+    return {**{name: _value(name, words, salt) for name, words in found.items()}, **users}
+
+
+def _value(name: str, words: Sequence[str], salt: str) -> str:
+    """Return a setting's value. It stays readable only in a form that no password has, even on a mistyped line."""
+    if has_secret_name(name):
+        return "".join(words) and fingerprint(salt, " ".join(words))
+    value = " ".join(map(_number, words))
+    if name in _MARKED and value.isdecimal():
+        return str(int(value) % 10**9)
+    if name == "notify-keyspace-events" and re.fullmatch(r"[AKEg$lshzxetdmnaoc]*", value):
+        events = set("g$lshzxetd")
+        return "".join(sorted({*value, "A"} - events if "A" in value or events <= set(value) else set(value)))
+    if re.fullmatch(r"(?i)yes|no", value) or (_CHOICES.fullmatch(name) and re.fullmatch(r"[A-Za-z-]+\d?", value)):
+        return value.lower()
+    return value if re.fullmatch(r"[\d .:%*-]*", value) else fingerprint(salt, value)
+
+
+def _number(word: str) -> str:
+    """Return a number without its unit and its needless zeros, and any other word as it is."""
+    size = re.fullmatch(r"(\d{1,20})([kmg]?b?)", word.lower())
+    if size:
+        return str(int(size[1]) * _UNITS.get(size[2], 1))
+    return word.rstrip("0").rstrip(".") if re.fullmatch(r"\d+\.\d+", word) else word
+
+
+def _user(words: Sequence[str], salt: str) -> Tuple[str, str]:
+    """Return how a user logs in, and its other rules."""
+    rules: List[str] = []
+    state = "off"
+    for word in words:
+        rule = word if word.startswith((">", "~", "%", "&")) else _SHORT_RULES.get(word.lower(), word.lower())
+        rule = HASH + hashlib.sha256(rule[1:].encode()).hexdigest() if rule.startswith(">") else rule
+        state = {"on": "on", "off": "off", "reset": "off"}.get(rule, state)
+        rules = [it for it in rules if it[:1] not in _RESETS.get(rule, "")] + [rule]
+    passwords = sorted({fingerprint(salt, it) for it in rules if it.startswith(HASH)})
+    login = " ".join([state, *(passwords or ["nopass"] * ("nopass" in rules))])
+    rules = [it for it in rules if it not in (*_IMPLIED_RULES, "nopass") and not it.startswith(HASH)]
+    # The order of the commands counts only between one that is allowed and one that is denied.
+    commands = itertools.groupby((it for it in rules if it.startswith(("+", "-"))), lambda it: it[0])
+    others = sorted({it for it in rules if not it.startswith(("+", "-"))})
+    return login, " ".join([*others, *(it for _sign, them in commands for it in sorted(them))])

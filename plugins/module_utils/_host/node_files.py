@@ -1,0 +1,181 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Compares the servers of a host with their files, and keeps a note of the last known state beside each redis.conf.
+
+Only names, and values that cannot be secret, leave the host. The controller's ``Comparison`` explains the answer.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+import json
+import os
+import re
+from typing import Any, Dict, List, Mapping, NamedTuple, Sequence, Tuple
+
+from .._model.settings_table import canonical_name
+from .comparison import UNSAVED, Node, State, compare, is_of_user, saved_values, sentinel_edits, state_of
+from .config import Files, read_files
+from .containers import inspect
+from .directives import Line, Values, fingerprint, parse, values_of
+from .left_copy import RESUME, SIGNATURE, circumstances, has_same_comments, judge
+from .machine import Machine
+from .processes import Processes
+from .units import Units
+
+NOTE_FORMAT = 1
+_RESERVED_FILES = 32
+"""A node keeps this many file descriptors for itself."""
+
+
+class Launch(NamedTuple):
+    """How a server was started.
+
+    Attributes:
+        root: Where the host has the server's root folder; empty if that is its own.
+        command: Its command line, from its unit or container. The server has overwritten the one in /proc.
+        unit_files: The files of its unit that have a command line.
+    """
+
+    pid: str
+    root: str = ""
+    command: str = ""
+    unit_files: Sequence[str] = ()
+
+    @property
+    def options(self) -> List[str]:
+        return [canonical_name(it.lower()) for it in re.findall(r"(?<!\S)--([\w-]+)", self.command)]
+
+
+def compare_files(machine: Machine, questions: Sequence[Mapping[str, Any]]) -> Dict[str, Dict[str, Any]]:
+    """Return the comparison of each server, by its address. ``HostFiles.compare`` on the controller asks the questions."""
+    processes, units = Processes(machine), Units(machine)
+    units.load(filter(None, (it.unit for it in processes.servers.values())))
+    found: Dict[str, Dict[str, Any]] = {}
+    for asked in questions:
+        launch = _launch(machine, processes, units, asked)
+        if not (launch.pid and machine.may(asked["file"], os.R_OK)):
+            found[asked["address"]] = {"fault": "the server's process or its file is out of reach"}
+        elif asked["is_sentinel"]:
+            edits = sentinel_edits(parse(machine.read(asked["file"])), asked["running"])
+            found[asked["address"]] = {"differences": [it._asdict() for it in edits]}
+        else:
+            found[asked["address"]] = _NodeFiles(machine, asked["file"], launch, Node(**asked["running"])).answer(asked)
+    return found
+
+
+def _launch(machine: Machine, processes: Processes, units: Units, asked: Mapping[str, Any]) -> Launch:
+    if asked["container"]:
+        for it in inspect(machine, *asked["container"].split("/", 1)) or ():
+            servers = (server.pid for server in processes.below(str(it["State"]["Pid"])))
+            pids = [
+                pid for pid in servers if pid in processes.servers and processes.servers[pid].own_pid == asked["pid"]
+            ]
+            return Launch(pids[0], f"/proc/{pids[0]}/root", " ".join(it["Args"])) if pids else Launch("")
+    process = processes.by_pid.get(asked["pid"])
+    # If a server runs in a container, the PID that it reports may be another process on the host.
+    if asked["container"] or not (process and re.search("redis|valkey", " ".join(process.words))):
+        return Launch("")
+    unit = units[process.unit] if process.unit else {}
+    if unit.get("MainPID") != process.pid:
+        return Launch(process.pid)
+    paths = f"{unit.get('FragmentPath', '')} {unit.get('DropInPaths', '')}".split()
+    return Launch(process.pid, "", unit.get("ExecStart", ""), [it for it in paths if "ExecStart=" in machine.read(it)])
+
+
+class _NodeFiles:
+    """A node's redis.conf, with its copy and its note."""
+
+    def __init__(self, machine: Machine, file: str, launch: Launch, node: Node) -> None:
+        limit = re.search(r"Max open files +(\d+)", machine.read(f"/proc/{launch.pid}/limits"))
+        self.node = node._replace(most_clients=str(int(limit[1]) - _RESERVED_FILES)) if limit else node
+        self.machine, self.file, self.launch = machine, file, launch
+        self.copy, self.folder = f"{file}.redis_ha_copy", machine.link(f"/proc/{launch.pid}/cwd") or "/"
+        try:
+            note = json.loads(machine.read(f"{file}.redis_ha_note"))
+        except ValueError:
+            note = None
+        self.note = note if isinstance(note, dict) and note.get("format") == NOTE_FORMAT else {}
+        self.salt = self.note.get("salt") or os.urandom(16).hex()
+
+    def answer(self, asked: Mapping[str, Any]) -> Dict[str, Any]:
+        verdict = self._judge_copy() if asked["has_left_copy"] else ""
+        source = self.copy if asked["of_copy"] or verdict == RESUME else self.file
+        files = read_files(self.machine, source, lambda path: self.launch.root + path, self.folder)
+        unread = [it for it in (*files.paths, *files.acl_paths) if not self.machine.may(it, os.R_OK)]
+        if unread:
+            return {"verdict": verdict, "fault": "an included file or its aclfile cannot be read"}
+        lines, options = self._resolved(files.lines), self.launch.options
+        now = state_of(lines, options, self.node, self.salt)
+        known = self._known(files, now)
+        rewritten = parse(self.machine.read(self.file)) if source == self.copy else []
+        differences = compare(lines, options, self.node, known, rewritten)
+        edited = {is_of_user(it.name) for it in differences if it.kind != UNSAVED}
+        has_plain_settings = known.settings is not None and False not in edited
+        has_plain_users = known.users is not None and True not in edited
+        if asked["writes_note"]:
+            settings = now.settings if has_plain_settings else known.settings
+            self._write_note(State(self.salt, settings, now.users if has_plain_users else known.users), source)
+        return {
+            "verdict": verdict,
+            "differences": [it._asdict() for it in differences],
+            "is_unedited": has_plain_settings and (has_plain_users or bool(files.acl_paths)),
+            "may_rewrite": self._may_rewrite(lines, files),
+            "has_aclfile": bool(files.acl_paths),
+            "has_command_line": ".conf" in self.launch.command and "$" not in self.launch.command,
+            "shadowed": self._shadowed(source, files),
+        }
+
+    def _resolved(self, lines: Sequence[Line]) -> List[Line]:
+        """Spell ``dir`` as the node reports it."""
+        real = os.path.normpath if self.launch.root else self.machine.real_path
+        return [(name, [real(os.path.join(self.folder, *it))] if name == "dir" else it) for name, it in lines]
+
+    def _known(self, files: Files, now: State) -> State:
+        """Return the last known state: the files themselves if the node has started from them, or else the note's."""
+        started_s, note = self.machine.started_s(self.launch.pid), self.note
+        noted = note if note.get("run_id") == self.node.run_id else {}
+
+        def are_old(paths: Sequence[str]) -> bool:
+            # A node may have restarted since a killed run, but never from its copy.
+            return self.copy not in paths and all(self.machine.changed_s(it) <= started_s for it in paths)
+
+        settings = now.settings if are_old([*files.paths, *self.launch.unit_files]) else noted.get("settings")
+        return State(self.salt, settings, now.users if are_old(files.acl_paths or files.paths) else noted.get("users"))
+
+    def _alone(self, path: str) -> Tuple[Values, Node]:
+        """Return the values of a file without those that it includes, and the values that a rewrite puts into it."""
+        lines, node = self._resolved(parse(self.machine.read(path))), self.node
+        values = saved_values(lines, node, node.salt)
+        if any(name == "aclfile" for name, _words in lines):
+            values, running = ({k: it for k, it in them.items() if not is_of_user(k)} for them in (values, node.values))
+            node = node._replace(values=running)
+        return values, node
+
+    def _judge_copy(self) -> str:
+        copy, then = self.machine.read(self.copy), self.note.get("copy", {})
+        may_be_rewrite = has_same_comments(copy, self.machine.read(self.file))
+        then = then if then.get("text") == fingerprint(self.salt, copy) else {}
+        return judge(self._alone(self.copy)[0], *self._alone(self.file), may_be_rewrite, then, self.salt)
+
+    def _write_note(self, state: State, source: str) -> None:
+        copy = self.note.get("copy", {})
+        if source == self.file:
+            text = fingerprint(self.salt, self.machine.read(source))
+            copy = {"text": text, **circumstances(*self._alone(source), self.salt)}
+        note = {"format": NOTE_FORMAT, "run_id": self.node.run_id, **state._asdict(), "copy": copy}
+        if note != self.note:
+            self.machine.try_to_write(f"{self.file}.redis_ha_note", json.dumps(note), f"{self.file}.redis_ha_new")
+
+    def _may_rewrite(self, lines: Sequence[Line], files: Files) -> bool:
+        """A rewrite copies each user and module into the main file, and a node does not start with the same one twice."""
+        modules = saved_values(lines, self.node, self.node.salt).get("loadmodule")
+        is_included = any(name in ("user", "loadmodule") for name, _words in files.included)
+        return not is_included and self.node.values.get("loadmodule") in (None, modules)
+
+    def _shadowed(self, source: str, files: Files) -> List[str]:
+        """Return the settings of included files for which a rewrite has appended another value, which wins."""
+        tail = parse(self.machine.read(source).partition(SIGNATURE)[2])
+        appended, included, last = (values_of(it, "") for it in (tail, files.included, files.lines))
+        names = (it for it in sorted(included) if it in self.node.values and not is_of_user(it))
+        return [it for it in names if included[it] not in (appended.get(it, included[it]), last[it])]

@@ -1,0 +1,204 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The one way to the files on the nodes' hosts, for a rolling maintenance and for a user's own play.
+
+An action logs in itself, with ``become``, to all hosts at once. Delegated tasks would wait for each host in turn, and
+would cost every other run a skipped task.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import base64
+import copy
+import json
+import os
+import re
+import shlex
+import threading
+import time
+import zlib
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+from ...module_utils._host.left_copy import RESUME, SET_ASIDE
+from .._common.play import play_of
+from .._common.results import Result
+from .._guard.catalog import COLLECTION
+from .._guard.inventory import Inventory
+from .._records.parser import parse
+from .._roles.pending_edits import Answer, Comparison, NodeFile, script_arguments
+from .transport import connect
+
+_FILES = COLLECTION / "roles/window/files"
+_SOURCES = (
+    *("_model.no_log", "_model.settings_table", "_host.secrets", "_host.machine", "_host.processes", "_host.units"),
+    *(
+        "_host.containers",
+        "_host.directives",
+        "_host.config",
+        "_host.comparison",
+        "_host.left_copy",
+        "_host.node_files",
+    ),
+)
+"""What the comparison needs of module_utils, each file after those that it imports."""
+_PYTHON = '"$(command -v python3 || echo /usr/libexec/platform-python)" -I -'
+"""RHEL 8 has only the latter. With -I, Python imports nothing from the folder of the login."""
+_NEEDS_TERMINAL = re.compile(r"must have a tty|must be run from a terminal|tty is required")
+"""How sudo with ``requiretty``, su and doas complain. SSH asks for no terminal when a command has input."""
+
+
+class HostFiles:
+    """Copies, restores and compares the servers' files. No method raises an error for a host that fails.
+
+    Attributes:
+        salt: The option ``_salt`` with which topology_info must read the ``running`` values.
+        timeouts: How many connection timeouts a host may take for a call. With 0, there is no limit.
+        has_written: Whether the script has replaced a file.
+    """
+
+    def __init__(self, action: Any, task_vars: Mapping[str, Any], timeouts: int = 0) -> None:
+        self._action, self._task_vars, self.timeouts = action, task_vars, timeouts
+        self.salt, self.has_written = os.urandom(16).hex(), False
+        self._logins: dict[str, tuple[Any, dict[str, Any]]] = {}
+
+    def look(self, files: Sequence[NodeFile], running: Result, writes_note: bool = False) -> list[Answer]:
+        """Return what each host shows about its files, and how they differ from what the servers run."""
+        return self._compared(self.run_script(dict.fromkeys(files, "look")), files, running, writes_note)
+
+    def copy(self, files: Sequence[NodeFile], running: Result, action: str = "copy") -> list[Answer]:
+        """Copy the files, and compare them. The copy of a killed run stays if nobody has changed the file since."""
+        answers = self._compared(self.run_script(dict.fromkeys(files, action)), files, running, writes_note=True)
+        by_host = {it.item.host: it for it in answers}
+        left = (it for it in files if it.host in by_host and it.path in by_host[it.host].files.left)
+        verdicts = {it: by_host[it.host].comparison(it).verdict or SET_ASIDE for it in left}
+        again = self.run_script({file: verdict for file, verdict in verdicts.items() if verdict != RESUME})
+        return list({**by_host, **{it.item.host: it for it in again if it.failure}}.values())
+
+    def run_script(self, actions: Mapping[NodeFile, str]) -> list[Answer]:
+        """Run an action of redis_ha_pending_edits.sh for each file of a node, and return each host's answer."""
+        script = (_FILES / "redis_ha_pending_edits.sh").read_bytes()
+        arguments = script_arguments(actions)
+        results = self._run({host: (f"/bin/sh -s -- {shlex.join(it)}", script) for host, it in arguments.items()})
+        answers = [
+            parse(Answer, {**results[host], "item": {"host": host, "action": it[0]}}) for host, it in arguments.items()
+        ]
+        self.has_written |= any(it.files.written for it in answers)
+        return answers
+
+    def compare(
+        self,
+        files: Iterable[NodeFile],
+        running: Result,
+        writes_note: bool,
+        left: Sequence[NodeFile] = (),
+        of_copy: bool = False,
+    ) -> dict[str, Comparison]:
+        """Compare each file, or its copy, with what its server runs. ``left`` has those with a killed run's copy."""
+        found, questions = {}, dict[str, list[dict[str, Any]]]()
+        for file in files:
+            found[file.address] = Comparison("the node has not told its settings", file.is_sentinel)
+            if values := running.get(file.address):
+                asked = {
+                    "address": file.address,
+                    "file": file.path,
+                    "pid": str(file.pid),
+                    "is_sentinel": file.is_sentinel,
+                }
+                asked |= {"container": file.in_container.partition(" ")[0], "has_left_copy": file in left}
+                asked |= {"running": values if file.is_sentinel else {**values, "salt": self.salt}}
+                questions.setdefault(file.host, []).append({**asked, "of_copy": of_copy, "writes_note": writes_note})
+        results = self._run({host: (_PYTHON, _program(it)) for host, it in questions.items()}, is_secret=True)
+        for host, result in results.items():
+            answers = re.search(r"^compared (.*)", result.get("stdout", ""), re.M)
+            # An error of Python could quote a line of the file.
+            failed = {it["address"]: {"fault": "python3 is missing or has failed"} for it in questions[host]}
+            for server, it in (json.loads(answers[1]) if answers else failed).items():
+                found[server] = parse(Comparison, it, is_sentinel=found[server].is_sentinel)
+        return found
+
+    def login(self, host: str) -> tuple[Any, dict[str, Any]]:
+        """Return a copy of the action that runs on a host with ``become``, and the variables of its task."""
+        if host not in self._logins:
+            self._logins[host] = self._new_login(host)
+        return self._logins[host]
+
+    def _new_login(self, host: str) -> tuple[Any, dict[str, Any]]:
+        action = copy.copy(self._action)
+        action._task = task = self._action._task.copy(exclude_tasks=True)
+        task.delegate_to = host
+        own = Inventory(self._task_vars).variables(host, play=play_of(self._action._task), task=self._action._task)
+        variables = {**self._task_vars, "ansible_delegated_vars": {host: own}}
+        action._connection = connect(task, action._templar, variables, action._play_context, becomes=True)
+        if action._connection.transport == "local":
+            # Otherwise a password for become makes the input a terminal, and the script is never sent.
+            action._connection.set_option("pipelining", True)
+        return action, variables
+
+    def _compared(
+        self, answers: Sequence[Answer], files: Sequence[NodeFile], running: Result, writes_note: bool
+    ) -> list[Answer]:
+        by_host = {it.item.host: it for it in answers}
+        readable = [it for it in files if it.host not in by_host or by_host[it.host].has_seen(it)]
+        left = [it for it in readable if it.host in by_host and it.path in by_host[it.host].files.left]
+        found = self.compare(readable, running, writes_note, left)
+        for host in dict.fromkeys(it.host for it in readable):
+            answer = by_host.get(host) or parse(Answer, {"item": {"host": host, "action": "compare"}, "rc": 0})
+            by_host[host] = replace(
+                answer, comparisons={it.address: found[it.address] for it in readable if it.host == host}
+            )
+        return list(by_host.values())
+
+    def _run(self, commands: Mapping[str, tuple[str, bytes]], is_secret: bool = False) -> dict[str, Result]:
+        """Run a command with its input on each host, and return the results."""
+        results: dict[str, Result] = {}
+        waits = []
+        for host, (command, data) in commands.items():
+            try:
+                action = self.login(host)[0]
+            except Exception as error:  # noqa: BLE001 - connection plugins raise what they like
+                results[host] = _failure(error)
+                continue
+            # A terminal echoes the input, and SSH shows all output with -vvv.
+            action._connection._play_context.no_log = is_secret or action._task.no_log
+            is_ssh = action._connection.transport == "ssh"
+            timeout_s = float(action._connection.get_option("timeout") if is_ssh else action._play_context.timeout)
+            # A login cannot be cancelled, and a ThreadPoolExecutor would wait for it when the process ends.
+            thread = threading.Thread(target=_execute, args=(action, command, data, results, host), daemon=True)
+            thread.start()
+            waits.append((thread, time.monotonic() + self.timeouts * timeout_s))
+        for thread, deadline_s in waits:
+            thread.join(max(0.0, deadline_s - time.monotonic()) if self.timeouts else None)
+        return {host: results.get(host, {"msg": "the host did not answer in time"}) for host in commands}
+
+
+def _execute(action: Any, command: str, data: bytes, results: dict[str, Result], host: str) -> None:
+    # With ssh -tt, the input is a terminal. It has no end, and the shell would mix its prompts into the answer.
+    connection = action._connection
+    try:
+        done = action._low_level_execute_command(f"head -c {len(data)} | {command}", in_data=data)
+    except Exception as error:  # noqa: BLE001 - connection plugins raise what they like, and none may stop a switchover
+        done = _failure(error)
+    arguments = (connection.get_option("ssh_extra_args") or "") if connection.transport == "ssh" else "-tt"
+    if "-tt" not in arguments and _NEEDS_TERMINAL.search(f"{done.get('stderr')} {done.get('msg')}"):
+        connection.set_option("ssh_extra_args", f"{arguments} -tt")
+        _execute(action, command, data, results, host)
+        return
+    echoed = set(data.decode().splitlines())
+    results[host] = {**done, "stdout": "\n".join(it for it in done.get("stdout", "").splitlines() if it not in echoed)}
+
+
+def _failure(error: Exception) -> dict[str, Any]:
+    return {"msg": str(error).strip().rpartition("\n")[2][-300:]}
+
+
+def _program(questions: Sequence[Result]) -> bytes:
+    """Return the program that answers these questions. Its lines are short enough for a terminal."""
+    paths = {f"redis_ha.{it}": COLLECTION / "plugins/module_utils" / f"{it.replace('.', '/')}.py" for it in _SOURCES}
+    given = {"sources": [(name, path.read_text("utf-8")) for name, path in paths.items()], "questions": questions}
+    packed = base64.encodebytes(zlib.compress(json.dumps(given).encode()))
+    return (_FILES / "redis_ha_compare.py").read_bytes() + b'main("""\n' + packed + b'""")\n'

@@ -1,0 +1,89 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""How a run names the differences between what a server runs and what its files say.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+
+from ...module_utils._host.comparison import OVERRIDDEN, PENDING, UNKNOWN, UNSAVED, is_of_user
+from ...module_utils._input.secrets import printable
+from ...module_utils._model.abridged import abridged, grouped
+from .pending_edits import Answer, Comparison, Difference
+
+_MOST_NAMED = 20
+_KINDS = {UNSAVED: " (unsaved)", UNKNOWN: " (pending or unsaved)"}
+_SIZES = re.compile(r"maxmemory(-clients)?|.*-(size|limit|len|bytes)( \w+)?")
+
+
+def as_typed(name: str, value: str) -> str:
+    """Return a value with the units in which people write it."""
+
+    def with_unit(word: str) -> str:
+        size = int(word) if word.isdecimal() and _SIZES.fullmatch(name) else 0
+        units = (f"{size >> bits}{unit}" for bits, unit in ((30, "gb"), (20, "mb")) if size and not size % 2**bits)
+        return next(units, word)
+
+    return " ".join(map(with_unit, value.split()))
+
+
+def _described(it: Difference) -> str:
+    runs, saved = as_typed(it.name, it.runs), as_typed(it.name, it.saved) or "its default"
+    return printable(f"{it.name} {runs} -> {saved}" if runs and runs != saved else it.name) + _KINDS.get(it.kind, "")
+
+
+def _listed(differences: Iterable[Difference]) -> str:
+    return abridged(dict.fromkeys(map(_described, differences)), _MOST_NAMED)
+
+
+def restart_lines(answers: Iterable[Answer]) -> list[str]:
+    """Return the lines of a plan that say what the restarts will change. Hosts that are alike share a line."""
+    said = ((answer.item.host, line) for answer in answers for line in _of_host(list(answer.comparisons.values())))
+    return [f"{abridged(hosts)}: {line}" for line, hosts in grouped(said).items()]
+
+
+def _of_host(comparisons: Sequence[Comparison]) -> Iterator[str]:
+    found = [it for comparison in comparisons for it in comparison.differences]
+    if changed := [it for it in found if it.kind != OVERRIDDEN]:
+        is_sure = all(it.has_command_line for it in comparisons if it.differences and not it.is_sentinel)
+        proviso = "" if is_sure else ", except for what a command line sets"
+        advice = (
+            ". To keep an unsaved value, first put it into redis.conf"
+            if any(it.kind in _KINDS for it in changed)
+            else ""
+        )
+        yield f"a restart will change {_listed(changed)}{proviso}{advice}"
+    if names := dict.fromkeys(it.name for it in found if it.kind == OVERRIDDEN):
+        yield f"the command line overrides {abridged(names)}, so the value in redis.conf has no effect"
+    for fault in dict.fromkeys(it.fault for it in comparisons if it.fault and not it.is_sentinel):
+        yield f"the run cannot tell what a restart will change, because {fault}"
+
+
+def erased_sentinel_edits(answers: Iterable[Answer]) -> Iterator[str]:
+    """Name the pending edits of the Sentinels on hosts that are not maintained, which a switchover erases."""
+    for answer in answers:
+        if edits := [it for server in answer.comparisons.values() if server.is_sentinel for it in server.differences]:
+            yield f"{answer.item.host}: a switchover will erase {_listed(edits)} from sentinel.conf. Use SENTINEL SET"
+
+
+def only_in_memory(file: str, comparison: Comparison) -> Iterator[str]:
+    """Warn of the running values that a restart will drop, after a switchover that has not saved them."""
+    if comparison.fault:
+        yield f"the run has saved no value from CONFIG SET or ACL SETUSER in {file}, and cannot name any, because {comparison.fault}"
+    for is_in_aclfile, command, place in ((False, "CONFIG REWRITE", file), (True, "ACL SAVE", "its aclfile")):
+        found = [
+            it for it in comparison.differences if is_in_aclfile == (comparison.has_aclfile and is_of_user(it.name))
+        ]
+        if not (dropped := [it for it in found if it.kind in _KINDS]):
+            continue
+        remedy = "To keep the running values, put them into that file" + "; ACL LIST shows the users' lines" * any(
+            is_of_user(it.name) for it in dropped
+        )
+        if (is_in_aclfile or comparison.may_rewrite) and all(it.kind != PENDING for it in found):
+            remedy = f"{remedy}. If nobody has edited the file, {command} on the node saves them"
+        yield f"the node differs from {place}, so a restart will change {_listed(dropped)}. {remedy}."

@@ -1,0 +1,240 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The comparison of a real node with its files, and what becomes of the copy that a killed run has left."""
+
+from __future__ import annotations
+
+import json
+import random
+import resource
+import string
+from pathlib import Path
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.settings_table import DEFAULTS
+
+from lab import Deployment
+from lab.runners.node_files import NodeFiles
+from lab.servers.binaries import MAIN_SPECS, conda_forge_specs, known_specs
+from lab.servers.files import edit_config_file
+
+pytestmark = pytest.mark.ci
+EVERY_SERVER = pytest.mark.parametrize(
+    "spec", [*known_specs(), *(pytest.param(it, marks=pytest.mark.nightly) for it in conda_forge_specs())]
+)
+AS_TYPED = """
+  MaxMemory 100MB
+maxmemory-policy "AllKeys-LRU"
+timeout 1
+timeout 300
+save 900 1
+save 300 10
+slave-priority 50
+lua-time-limit 4000
+hash-max-ziplist-entries 64
+client-output-buffer-limit slave 1gb 512mb 60
+notify-keyspace-events xE
+unixsocketperm 0770
+loglevel WARNING
+appendfilename 'my data.aof'
+masterauth "gänse füßchen"
+rename-command KEYS ""
+user app on >one >two allkeys +@read +@write -flushall
+user probe ON nopass +ping +INFO
+"""
+
+
+def started(deployment, text):
+    """Start the first node with these further lines."""
+    node = deployment.nodes()[0]
+    node.config_path.write_text(node.config_path.read_text() + text)
+    node.stop()
+    node.start()
+    return node
+
+
+def append(node, line):
+    edit_config_file(node, add=[line])
+
+
+def note_of(node):
+    return Path(f"{node.config_path}.redis_ha_note")
+
+
+@EVERY_SERVER
+def test_healthy_node_has_no_difference_as_typed_or_rewritten_or_restarted(spec):
+    with Deployment(spec, replicas=0, sentinels=0) as deployment:
+        node = started(deployment, AS_TYPED)
+        files, typed = NodeFiles(node), node.config_path.read_text()
+        # Without this, the node is known to have nothing unsaved.
+        node.command("CONFIG", "SET", "timeout", "300")
+        assert files.kinds(writes_note=True) == {}
+        node.command("CONFIG", "REWRITE")
+        assert (files.kinds(writes_note=True), files.comparison().is_unedited) == ({}, True)
+        note_of(node).unlink()
+        assert (files.kinds(), files.comparison().is_unedited) == ({}, False)
+        node.restart()
+        node.command("CONFIG", "SET", "timeout", "300")
+        assert files.kinds(writes_note=True) == {}
+        # A template takes out the lines that the rewrite has added. Old servers have reworded a user's categories.
+        node.config_path.write_text(typed)
+        assert set(files.kinds()) <= {"rules of user app"}
+
+
+@EVERY_SERVER
+def test_defaults_are_those_of_every_server(spec):
+    with Deployment(spec, replicas=0, sentinels=0) as deployment:
+        (node,) = deployment.nodes()
+        edit_config_file(node, drop=["save", "appendonly", "protected-mode"])
+        node.restart()
+        running = NodeFiles(node).running[node.address]
+    defaults = {**DEFAULTS, **running["defaults"]}
+    most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    known = [it for it in defaults if it in running["values"] and (it != "maxclients" or most > 10032)]
+    assert {it: running["values"][it] for it in known} == {it: defaults[it] for it in known}
+
+
+@pytest.mark.parametrize("spec", MAIN_SPECS)
+def test_note_tells_edits_from_unsaved_values_across_a_rewrite_and_has_no_secret(spec, tmp_path):
+    generator = random.Random(7)
+    secrets = ["".join(generator.choices(string.ascii_letters, k=16)) for _secret in range(4)]
+    included = tmp_path / "more.conf"
+    included.write_text("hz 20\n")
+    with Deployment(spec, replicas=0, sentinels=0) as deployment:
+        node = started(deployment, f"user app on >{secrets[0]}\nslowlog-max-len 7\ninclude {included}\n")
+        files = NodeFiles(node)
+        files.kinds()
+        assert not note_of(node).exists()
+        files.keep()
+        node.command("CONFIG", "REWRITE")
+        files.put_back()
+        node.command("CONFIG", "SET", "maxmemory", "5mb")
+        node.command("ACL", "SETUSER", "app", f">{secrets[1]}")
+        edit_config_file(node, drop=["slowlog-max-len"], add=[f"masterauth {secrets[2]}", secrets[3]])
+        included.write_text("hz 30\n")
+
+        found = files.kinds(writes_note=True)
+
+        edited = ("hz", "slowlog-max-len", "masterauth", "lines that the node does not report")
+        assert found == {"maxmemory": "unsaved", "user app": "unsaved", **dict.fromkeys(edited, "pending")}
+        shown = (files.printed + note_of(node).read_text() + json.dumps(files.running)).lower()
+        assert not [it for secret in secrets for at in range(11) if (it := secret[at : at + 6].lower()) in shown]
+        assert note_of(node).stat().st_mode & 0o777 == 0o600
+
+
+def test_users_of_an_aclfile_are_judged_apart_from_redis_conf(tmp_path):
+    users = tmp_path / "users.acl"
+    users.write_text("user app on >one ~* +@all\n")
+    with Deployment(replicas=0, sentinels=0) as deployment:
+        node = started(deployment, f"aclfile {users}\n")
+        node.command("ACL", "SETUSER", "new", "on")
+        assert NodeFiles(node).kinds() == {"user new": "unsaved"}
+        node.command("ACL", "SAVE")
+        assert (NodeFiles(node).kinds(), NodeFiles(node).comparison().is_unedited) == ({}, True)
+
+
+@pytest.mark.parametrize("text", ["", "{", "[]", '{"format": 2, "settings": 5}'])
+def test_note_that_cannot_be_understood_counts_as_none(text):
+    with Deployment(replicas=0, sentinels=0) as deployment:
+        (node,) = deployment.nodes()
+        note_of(node).write_text(text)
+        append(node, "hz 20")
+        assert NodeFiles(node).kinds() == {"hz": "pending"}
+
+
+def rewrite(node):
+    node.command("CONFIG", "REWRITE")
+
+
+def restart_and_rewrite(node):
+    node.restart()
+    rewrite(node)
+
+
+def save_a_config_set(node):
+    node.command("CONFIG", "SET", "timeout", "9")
+    rewrite(node)
+
+
+def write_the_template(node):
+    copy = Path(f"{node.config_path}.redis_ha_copy")
+    node.config_path.write_text(copy.read_text().replace("timeout 300", "timeout 9"))
+
+
+def edit_restart_and_rewrite(node):
+    append(node, "timeout 9")
+    restart_and_rewrite(node)
+
+
+RESTORED = {
+    "nothing happens": lambda _node: None,
+    "Sentinel rewrites the file": rewrite,
+    "the node gets another master, and rewrites": lambda it: (it.command("REPLICAOF", it.host, 1), rewrite(it)),
+    "the node restarts, and rewrites": restart_and_rewrite,
+}
+CHANGED = {
+    "a value is changed": (lambda it: append(it, "timeout 9"), "timeout 9"),
+    "a line is deleted": (lambda it: edit_config_file(it, drop=["lua-time-limit", "busy-reply"]), None),
+    "a user is added": (lambda it: append(it, "user new on nopass"), "user new on"),
+    "a rename-command is added": (lambda it: append(it, 'rename-command FLUSHDB ""'), "rename-command FLUSHDB"),
+    "a CONFIG SET is saved": (save_a_config_set, "timeout 9"),
+    "an ACL SETUSER is saved": (lambda it: (it.command("ACL", "SETUSER", "new", "on"), rewrite(it)), "user new on"),
+    "the pending edit is corrected": (lambda it: append(it, "maxmemory 300mb"), "maxmemory 300mb"),
+    "the template is written again": (write_the_template, "timeout 9"),
+    "an edit, a restart and a rewrite": (edit_restart_and_rewrite, "timeout 9"),
+}
+
+
+@pytest.fixture(params=MAIN_SPECS)
+def killed(request):
+    """A node with a pending edit, whose run was killed after the copy and the rewrite."""
+    with Deployment(request.param, replicas=0, sentinels=0) as deployment:
+        node = started(deployment, AS_TYPED)
+        append(node, "maxmemory 200mb")
+        node.config_path.chmod(0o600)
+        NodeFiles(node).keep()
+        rewrite(node)
+        assert "maxmemory 200mb" not in node.config_path.read_text()
+        yield node
+
+
+def rerun(node):
+    """Return why the rerun has not put the file back; empty if it has."""
+    files = NodeFiles(node)
+    answer = files.keep()
+    return files.put_back(
+        "put_back_mode" if answer.files.unedited or answer.comparison(files.file).is_unedited else "put_back"
+    )
+
+
+@pytest.mark.parametrize("case", RESTORED)
+def test_copy_of_a_killed_run_is_restored(killed, case):
+    RESTORED[case](killed)
+    assert rerun(killed) == ""
+    assert ("maxmemory 200mb" in killed.config_path.read_text(), killed.config_path.stat().st_mode & 0o777) == (
+        True,
+        0o600,
+    )
+
+
+@pytest.mark.parametrize("case", CHANGED)
+def test_change_after_a_killed_run_survives_and_so_does_the_erased_edit(killed, case):
+    change, line = CHANGED[case]
+    change(killed)
+    failure, text = rerun(killed), killed.config_path.read_text()
+    assert line in text if line else "4000" not in text.split()
+    if "maxmemory 200mb" in text or "maxmemory 300mb" in text:
+        assert failure == ""
+    else:
+        assert "Copy any missing edits" in failure
+        assert "maxmemory 200mb" in Path(f"{killed.config_path}.redis_ha_earlier").read_text()
+
+
+def test_copy_that_release_3_0_0_has_left_is_restored(killed):
+    """That release has written no note, and may have been killed while it wrote the file that was to replace the node's."""
+    note_of(killed).unlink()
+    Path(f"{killed.config_path}.redis_ha_new").write_text("maxmem")
+    assert rerun(killed) == ""
+    assert "maxmemory 200mb" in killed.config_path.read_text()
+    assert [it.name.rpartition(".")[2] for it in killed.config_path.parent.glob("*.redis_ha_*")] == ["redis_ha_note"]
