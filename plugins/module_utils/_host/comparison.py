@@ -10,7 +10,7 @@ from typing import Collection, List, Mapping, NamedTuple, Optional, Sequence
 
 from .._model.no_log import is_masked
 from .._model.settings_table import DEFAULTS
-from .directives import HASH, RULES, USER, Line, Values, fingerprint, values_of
+from .directives import DISABLED, HASH, RULES, USER, Line, Values, fingerprint, values_of
 
 PENDING, UNSAVED, UNKNOWN, OVERRIDDEN = "pending", "unsaved", "unknown", "overridden"
 OTHER_LINES = "lines that the node does not report"
@@ -81,7 +81,9 @@ def saved_values(lines: Sequence[Line], node: Node, salt: str) -> Values:
         return name in reported and not (name == "user" and "".join(words).startswith((">", "<", "#", "!")))
 
     found = values_of([default, *(it for it in lines if is_reported(*it))], salt, has_all_channels)
-    others = sorted(repr(it) for it in lines if not (is_reported(*it) or it[0] in ("replicaof", "include")))
+    others = sorted(
+        repr(it).replace(DISABLED, "") for it in lines if not (is_reported(*it) or it[0] in ("replicaof", "include"))
+    )
     found.update({OTHER_LINES: fingerprint(salt, "".join(others))} if others else {})
     defaults = {name: value for name, value in {**DEFAULTS, **node.defaults}.items() if name in node.values}
     return {**defaults, **found}

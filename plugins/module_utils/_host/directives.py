@@ -19,6 +19,8 @@ Values = Dict[str, str]
 """The value of each setting. A user has two entries, whose names begin with ``USER`` and ``RULES``."""
 
 USER, RULES, HASH = "user ", "rules of user ", "#"
+DISABLED = "# ??? "
+"""A rewrite puts this before a line that the server ignores. The name of such a directive keeps it."""
 _WORD = re.compile(rb""" "((?:\\.|[^"\\])*)" | '((?:\\'|[^'])*)' | (\S+) """, re.X)
 _ESCAPES = {b"n": b"\n", b"r": b"\r", b"t": b"\t", b"b": b"\b", b"a": b"\a"}
 _UNITS = {"b": 1, "k": 10**3, "kb": 2**10, "m": 10**6, "mb": 2**20, "g": 10**9, "gb": 2**30}
@@ -45,9 +47,12 @@ def parse(text: str) -> List[Line]:
         quoted = re.sub(rb"\\x([0-9a-fA-F]{2})|\\(.)", unescaped, double) or single.replace(b"\\'", b"'")
         return (quoted or plain).decode("utf-8", "replace")
 
-    texts = (it for it in map(str.strip, text.split("\n")) if it and not it.startswith("#"))
-    rows = ([word(*it) for it in _WORD.findall(line.encode())] for line in texts)
-    return [(canonical_name(words[0].lower()), words[1:]) for words in rows if words]
+    found = []
+    for line in map(str.strip, text.split("\n")):
+        mark = DISABLED if line.startswith(DISABLED) else ""
+        words = [word(*it) for it in _WORD.findall(line[len(mark) :].encode())] if mark or line[:1] != "#" else []
+        found += [(mark + canonical_name(words[0].lower()), words[1:])] if words else []
+    return found
 
 
 def fingerprint(salt: str, text: str) -> str:

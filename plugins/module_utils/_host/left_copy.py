@@ -9,7 +9,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from typing import Any, Dict, List, Mapping
 
 from .comparison import OTHER_LINES, Node, agrees
-from .directives import HASH, USER, Values, fingerprint
+from .directives import DISABLED, HASH, USER, Values, fingerprint
 
 RESUME, RENEW, SET_ASIDE = "resume", "renew", "set_aside"
 """The copy is to be restored; or the file has all that it had; or the operator must merge the two."""
@@ -32,7 +32,7 @@ def has_same_comments(copy: str, file: str) -> bool:
 
     def comments(text: str) -> List[str]:
         lines = map(str.strip, text.split("\n"))
-        return [it for it in lines if it.startswith("#") and not it.startswith((SIGNATURE, "# ???"))]
+        return [it for it in lines if it.startswith("#") and not it.startswith((SIGNATURE, DISABLED))]
 
     return SIGNATURE in file and comments(copy) == comments(file)
 

@@ -219,7 +219,11 @@ NEEDS_RESTART = frozenset(
 """Settings that ``CONFIG SET`` cannot change."""
 
 _OLD_WORDS = (("slave", "replica"), ("ziplist", "listpack"), ("primary", "master"))
-_OLD_NAMES = {"lua-time-limit": "busy-reply-threshold"}
+_ALIASES = {
+    "lua-time-limit": "busy-reply-threshold",
+    "commandlog-execution-slower-than": "slowlog-log-slower-than",
+    "commandlog-slow-execution-max-len": "slowlog-max-len",
+}
 _SECRET = re.compile(r"pass|pwd|secret|token|credential|seed|auth$|key$")
 _PLAIN = re.compile(r"yes|no|-?\d+|")
 
@@ -232,7 +236,7 @@ def canonical_name(name: str) -> str:
     """Return the canonical name of a setting that has aliases, such as ``replica-priority`` for ``slave-priority``."""
     for old, new in _OLD_WORDS:
         name = name.replace(old, new)
-    return _OLD_NAMES.get(name, name)
+    return _ALIASES.get(name, name)
 
 
 def consequence_within_a_version(name: str) -> str:

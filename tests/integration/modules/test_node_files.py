@@ -9,6 +9,7 @@ import json
 import random
 import resource
 import string
+import time
 from pathlib import Path
 
 import pytest
@@ -32,6 +33,9 @@ save 900 1
 save 300 10
 slave-priority 50
 lua-time-limit 4000
+slowlog-max-len 64
+slowlog-log-slower-than 5
+list-max-ziplist-value 64
 hash-max-ziplist-entries 64
 client-output-buffer-limit slave 1gb 512mb 60
 notify-keyspace-events xE
@@ -49,9 +53,19 @@ def started(deployment, text):
     """Start the first node with these further lines."""
     node = deployment.nodes()[0]
     node.config_path.write_text(node.config_path.read_text() + text)
-    node.stop()
-    node.start()
+    restart(node)
     return node
+
+
+def restart(node):
+    node.stop()
+    # The start of a process is known only to a hundredth of a second.
+    time.sleep(0.05)
+    node.start()
+
+
+def quoted(value):
+    return f'"{value}"' if "{" in value else value
 
 
 def append(node, line):
@@ -74,12 +88,31 @@ def test_healthy_node_has_no_difference_as_typed_or_rewritten_or_restarted(spec)
         assert (files.kinds(writes_note=True), files.comparison().is_unedited) == ({}, True)
         note_of(node).unlink()
         assert (files.kinds(), files.comparison().is_unedited) == ({}, False)
-        node.restart()
+        restart(node)
         node.command("CONFIG", "SET", "timeout", "300")
         assert files.kinds(writes_note=True) == {}
         # A template takes out the lines that the rewrite has added. Old servers have reworded a user's categories.
         node.config_path.write_text(typed)
         assert set(files.kinds()) <= {"rules of user app"}
+
+
+@EVERY_SERVER
+def test_rewrite_changes_no_setting_under_any_name_that_the_server_knows(spec):
+    with Deployment(spec, replicas=0, sentinels=0) as deployment:
+        (node,) = deployment.nodes()
+        with node.client() as client:
+            settings = {name: value for name, value in client.config_get("*").items() if value and "." not in name}
+        # Redis 6 takes only one class on a line.
+        del settings["client-output-buffer-limit"]
+        for names in (
+            sorted(settings),
+            [it for it in settings if not it.startswith(("commandlog", "replica", "primary"))],
+        ):
+            node.config_path.write_text("".join(f"{it} {quoted(settings[it])}\n" for it in names))
+            restart(node)
+            assert NodeFiles(node).kinds(writes_note=True) == {}
+            node.command("CONFIG", "REWRITE")
+            assert NodeFiles(node).kinds() == {}
 
 
 @EVERY_SERVER

@@ -145,6 +145,8 @@ def test_restored_config_drops_temporary_settings_of_interrupted_switchover(pair
 
 def include(node: Process, path: Path | str) -> None:
     node.config_path.write_text(node.config_path.read_text().replace("maxmemory 100mb", f'include "{path}"'))
+    # The start of a process is known only to a hundredth of a second.
+    time.sleep(0.05)
     node.restart()
 
 

@@ -100,6 +100,7 @@ def test_file_from_which_the_node_has_started_has_no_difference(typed, runs):
         ("hz 10;timeout 0", "timeout 5;hz 10", "hz 20", {"hz": "unsaved", "timeout": "pending"}),
         pytest.param("", "user default on nopass ~* &* +@all;save 3600 1", "", {}, id="a rewrite adds lines"),
         pytest.param("user default on nopass ~* &* +@all;save 3600 1", "", "", {}, id="a template takes them out"),
+        pytest.param("list-max-ziplist-value 64", "# ??? list-max-ziplist-value 64", "", {}, id="an obsolete line"),
         pytest.param("hz 10", "hz 10", "hz ********", {}, id="Ansible has masked the value"),
     ],
 )
