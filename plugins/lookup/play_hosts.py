@@ -47,12 +47,16 @@ _raw:
   elements: str
 """
 
+import importlib
 from typing import Any
 
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
+from ..plugin_utils._common.bytecode import keep_bytecode
 from ..plugin_utils._guard.limit import chosen_hosts, play_hosts, rolling_plan, tied_to_ungrouped
+
+_PLUGINS = "ansible_collections.redis_ha.sentinel.plugins"
 
 
 class LookupModule(LookupBase):
@@ -65,6 +69,9 @@ class LookupModule(LookupBase):
         ``all`` gives every host from which that play may choose. The terms ``found``, ``hosts`` and ``serial`` give
         the play keywords for a rolling maintenance.
         """
+        # This is the first code that a playbook runs in Ansible's own process, from which each task and module is forked.
+        keep_bytecode(_PLUGINS)
+        importlib.import_module(f"{_PLUGINS}.modules.health_check")
         if "ungrouped" in terms:
             return tied_to_ungrouped(variables)
         if terms and terms[0] in ("found", "hosts", "serial"):

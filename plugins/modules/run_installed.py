@@ -64,8 +64,10 @@ def _load(path: str) -> ModuleType:
     folder, file = os.path.split(path)
     modules = str(__package__)
     plugins = modules.rpartition(".")[0]
-    sys.modules[modules].__path__.append(folder)
-    sys.modules[plugins].__path__.append(os.path.dirname(folder))
+    # A fork of Ansible's worker has the installed packages already, and a new Python has those of the archive.
+    if not os.path.isdir(sys.modules[plugins].__path__[0]):
+        sys.modules[modules].__path__.append(folder)
+        sys.modules[plugins].__path__.append(os.path.dirname(folder))
     # ansible-galaxy would take a new folder in the collection for a modification.
     sys.dont_write_bytecode = True
     importlib.import_module(f"{plugins}.plugin_utils._common.bytecode").keep_bytecode(plugins)

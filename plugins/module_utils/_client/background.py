@@ -19,7 +19,7 @@ from .polling import polling_loop
 
 def detach(work: Callable[[], None]) -> int:
     """Call ``work`` in a fork without a terminal, and return its process id. It has none of the caller's threads."""
-    _await_ended_threads()
+    await_ended_threads()
     if pid := os.fork():
         return pid
     try:
@@ -32,7 +32,7 @@ def detach(work: Callable[[], None]) -> int:
         os._exit(0)
 
 
-def _await_ended_threads() -> None:
+def await_ended_threads() -> None:
     """Wait until Linux no longer lists the threads that Python has joined.
 
     Before Python 3.13, ``join`` returns while OpenSSL still cleans up after the thread, under a lock. A fork at that

@@ -10,17 +10,27 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import re
+import sys
+import threading
+from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+from ansible import constants
 from ansible.plugins.action import ActionBase
 
 from ...module_utils._ansible.connection_options import CONNECTION
+from .._guard.variables import evaluate
+from .fork import run_in_fork
 from .inventory_names import NamingAction
+from .progress import ProgressPrinter
 
 LAUNCHER = "redis_ha.sentinel.run_installed"
 MODULE_FILE = "REDIS_HA_MODULE_FILE"
 _MODULES = Path(__file__).resolve().parents[2] / "modules"
+_READ_AFTER_THE_START = re.compile(r"REDIS_.*|PATH|(?i:.*_proxy)")
+"""The variables of the environment that Python and its libraries do not need at their start."""
 _TOPOLOGY_INFO_OPTION_NAMES = {
     "master_name",
     *CONNECTION,
@@ -32,7 +42,9 @@ class ModuleAction(NamingAction):
     """Runs a module of this collection."""
 
     TRANSFERS_FILES = False
+    printer: ProgressPrinter | None = None
     _launched_module = ""
+    _forks = False
 
     def run_module(self, name: str, task_vars: dict[str, Any] | None) -> dict[str, Any]:
         """Run the module of this full name with the options of the task, and return its result."""
@@ -76,10 +88,41 @@ class ModuleAction(NamingAction):
         before, self._launched_module = self._task.environment, name
         self._task.environment = [{MODULE_FILE: str(_MODULES / f"{name.rpartition('.')[2]}.py")}, *(before or [])]
         try:
+            self._forks = self._can_fork(task_vars or {})
             result: dict[str, Any] = self._execute_module(module_name=LAUNCHER, task_vars=task_vars)
         finally:
-            self._task.environment = before
+            self._task.environment, self._forks = before, False
         return result
+
+    def _can_fork(self, task_vars: Mapping[str, Any]) -> bool:
+        """Return whether a fork of this process is what Ansible would start: the same Python, user and libraries."""
+        own = task_vars.get("ansible_delegated_vars", {}).get(self._task.delegate_to, task_vars)
+        return (
+            sys.platform == "linux"
+            and evaluate(self._templar, own.get("ansible_python_interpreter")) == sys.executable
+            and not (self._connection.become or constants.DEFAULT_KEEP_REMOTE_FILES)
+            # A fork would inherit the locks of other threads, such as a login that does not end.
+            and threading.active_count() == 1 + bool(self.printer)
+            and all(map(_READ_AFTER_THE_START.fullmatch, self._environment()))
+        )
+
+    def _environment(self) -> dict[str, Any]:
+        found: dict[str, Any] = {}
+        self._compute_environment_string(found)
+        return found
+
+    def _is_pipelining_enabled(self, *args: Any, **kwargs: Any) -> bool:
+        """A fork gets the packed module in memory."""
+        return self._forks or bool(super()._is_pipelining_enabled(*args, **kwargs))
+
+    def _low_level_execute_command(self, *args: Any, **kwargs: Any) -> Any:
+        """Start the module in a fork instead of a new Python, if ``_can_fork`` has allowed that."""
+        if not (self._forks and kwargs.get("in_data")):
+            return super()._low_level_execute_command(*args, **kwargs)
+        if self.printer:
+            self.printer.stop()
+        on_start = self.printer.start if self.printer else lambda: None
+        return run_in_fork(kwargs["in_data"], self._environment(), self._loader.get_basedir(), on_start)
 
     def _update_module_args(self, module_name: str, *args: Any, **kwargs: Any) -> None:
         """Make errors and the system log name the real module, not the wrapper ``run_installed`` that launches it."""

@@ -67,9 +67,12 @@ class LiveAction(ModuleAction):
     def _run_locally(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         with (
             self._entries_file() as path,
-            ProgressPrinter(self._terminal.show, self._module_host(task_vars), path, self.formatter()),
+            ProgressPrinter(self._terminal.show, self._module_host(task_vars), path, self.formatter()) as self.printer,
         ):
-            return self.run_module(self.module_name, task_vars)
+            try:
+                return self.run_module(self.module_name, task_vars)
+            finally:
+                self.printer = None
 
     def _run_remotely(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         """Run the module on a remote host, and print its steps afterwards.

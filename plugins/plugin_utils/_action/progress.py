@@ -183,13 +183,20 @@ class ProgressPrinter:
         self._formatter = formatter
         self._over = threading.Event()
         self._began_s = self._shown_s = self._news_s = time.monotonic()
-        self._thread = threading.Thread(target=self._poll_until_run_ends, daemon=True)
 
     def __enter__(self) -> ProgressPrinter:
-        self._thread.start()
+        self.start()
         return self
 
     def __exit__(self, *_: object) -> None:
+        self.stop()
+
+    def start(self) -> None:
+        self._over.clear()
+        self._thread = threading.Thread(target=self._poll_until_run_ends, daemon=True)
+        self._thread.start()
+
+    def stop(self) -> None:
         self._over.set()
         self._thread.join()
 

@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Keep the bytecode of ``module_utils`` from one module process on the controller to the next.
+"""Keep the bytecode of the private packages from one process on the controller to the next.
 
 The cache is in Ansible's home folder, because the collection may be read-only, and ansible-galaxy takes a new file in
-it for a modification. Ansible's own process cannot use it: there, Ansible's finder must stay the first.
+it for a modification.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -90,19 +90,20 @@ class _Loader(SourceFileLoader):
 
 
 class _Finder:
-    """Finds the files of ``module_utils``, and leaves every other import to Python."""
+    """Finds the files of the private packages, and leaves every other import to Python."""
 
     def __init__(self, plugins: str) -> None:
-        self._prefix = f"{plugins}.module_utils."
+        self._prefixes = (f"{plugins}.module_utils.", f"{plugins}.plugin_utils.")
 
     def find_spec(self, fullname: str, path: Sequence[str] | None, _target: object = None) -> ModuleSpec | None:
-        if fullname.startswith(self._prefix):
+        if fullname.startswith(self._prefixes):
             for folder in path or ():
                 if os.path.isfile(file := os.path.join(folder, f"{fullname.rpartition('.')[2]}.py")):
                     return spec_from_file_location(fullname, file, loader=_Loader(fullname, file))
         return None
 
 
+@functools.cache
 def keep_bytecode(plugins: str) -> None:
-    """From now on, load the ``module_utils`` of the package ``plugins`` through the cache."""
+    """From now on, load the private packages of ``plugins`` through the cache. No plugin may call this as it is imported."""
     sys.meta_path.insert(0, _Finder(plugins))

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import importlib.util
+import json
 import re
 from pathlib import Path
 
@@ -97,3 +98,22 @@ def test_module_keeps_its_bytecode_in_ansibles_home(workspace, tmp_path):
     assert "sentinel_unreachable" in output
     kept = {entry.name.rpartition(".")[0] for entry in (tmp_path / "redis_ha_bytecode").iterdir()}
     assert "module_utils._move.main" in kept
+
+
+@pytest.mark.ci
+def test_module_runs_in_a_fork_only_if_a_new_python_would_be_the_same_and_returns_the_same(workspace):
+    options = {"sentinels": "127.0.0.1:1", "master_name": "shop", "redis_password": "hunter2", "expected_master": ""}
+    task = {"redis_ha.sentinel.failover": options, "register": "ended", "ignore_errors": True}
+    show = {"debug": {"msg": "ENDED {{ ended.error }} {{ ended.warnings | default([]) | length }}"}}
+    environments = ({}, {"https_proxy": "http://127.0.0.1:1"}, {"PYTHONHASHSEED": "0"})
+    tasks = [it for environment in environments for it in ({**task, "environment": environment}, show)]
+    (workspace.folder / "site.yml").write_text(
+        json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])
+    )
+
+    _status, output = workspace.type("ansible-playbook site.yml -vvv")
+
+    runs = re.split(r"^TASK \[redis_ha", output, flags=re.M)[1:]
+    assert [" EXEC " in it for it in runs] == [False, False, True], output
+    assert re.findall(r"ENDED (\w+ \d)", output) == ["sentinel_unreachable 1"] * 3
+    assert "hunter2" not in re.sub(r"(?m)^\d+ .*", "", output), "only Ansible's quote of the play may have it"
