@@ -33,8 +33,8 @@ STAGES := contract timed modules playbooks
 # The scenarios often wait, so the linters and the unit tests run beside them. Such load would upset the other tests.
 BESIDE := $(IN_PAIRS) $(addprefix linter-,molecule $(LINTERS) coverage)
 RELEASE := python tests/tools/release.py "$(VERSION)" "$(REPOSITORY)" --issues="$(ISSUES)" --documentation="$(DOCUMENTATION)"
-# With UNIT=coverage, make test also measures the coverage of the unit tests.
-UNIT := unit
+# With UNIT=coverage, make test also runs the exhaustive unit tests, and measures the coverage.
+UNIT := unit-quick
 
 .PHONY: help
 help:
@@ -54,7 +54,7 @@ quick: setup-quick  ## Run ruff, shellcheck, mypy and the quick unit tests; need
 	@$(NOX) -s style types unit-quick
 
 .PHONY: test
-test: setup-test  ## Run ruff, mypy, the unit and contract tests, and the smoke tests on real servers; needs no root
+test: setup-test  ## Run ruff, mypy, the quick unit tests, the contract tests, and the smoke tests on real servers; needs no root
 	@$(NOX) -s style types $(UNIT) $(STAGES:=-smoke) molecule-smoke
 
 # The second half of .ci/run.
@@ -62,8 +62,11 @@ test: setup-test  ## Run ruff, mypy, the unit and contract tests, and the smoke 
 test-ci: setup
 	@$(NOX) -s $(STAGES:=-ci); tests=$$?; $(IN_PAIRS) $(CI_LINTERS:%=linter-%) && exit $$tests
 
+# These two skip what has passed since the product's code last changed. tests/tools/passed.py keeps that record.
+test-all release: export REDIS_HA_REMEMBER := $(CURDIR)/.cache/pytest/d/passed
+
 .PHONY: test-all
-test-all: setup  ## Run every linter, test and scenario; about three hours on two cores
+test-all: setup  ## Run every linter, test and scenario that has not passed on this code yet
 	@$(BESIDE)
 	@$(NOX) -s $(STAGES)
 

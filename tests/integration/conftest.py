@@ -5,11 +5,13 @@
 
 from __future__ import annotations
 
+import os
 from collections import Counter
 from collections.abc import Iterator
 from typing import Any
 
 import pytest
+from tools import passed
 
 from lab.runners.playbooks import Workspace
 from lab.servers.binaries import MAIN_SPECS, known_specs
@@ -120,6 +122,11 @@ def unit_of(node_id: str) -> str:
     if node_id.startswith(FOR_ANY_PROCESS):
         return node_id
     return next((part for part in PARTS if node_id.startswith(part)), node_id.partition("::")[0])
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    if folder := os.environ.get(passed.VARIABLE):
+        config.pluginmanager.register(passed.Remember(passed.Record(folder), unit_of))
 
 
 @pytest.hookimpl(tryfirst=True, optionalhook=True)

@@ -10,14 +10,16 @@ something and cannot get it, the last lines say what was skipped, and what would
 from __future__ import annotations
 
 import atexit
+import os
 import tempfile
 from collections.abc import Sequence
 
 import nox
 from nox.command import CommandFailed
+from tools import passed
 from tools.matrix import ENDS, ROOT, environments_of, variables
 from tools.matrix_tests import STEPS_BY_CASE, short_run_of
-from tools.suites import FURTHER, LINTERS, SCENARIOS, SUITES, Program, Step
+from tools.suites import FURTHER, LINTERS, SCENARIOS, STAGES, SUITES, Program, Step
 
 from lab.containers.engine import missing_docker_requirement
 from lab.errors import SKIPPED_FILE, NotAvailableError, may_skip
@@ -34,6 +36,8 @@ def run_step(session: nox.Session, step: Step, skipped_file: str) -> bool:
     """
     program, *words = step.words(session.posargs)
     environment = {SKIPPED_FILE: skipped_file, **step.variables}
+    # Other sessions start pytest on the integration tests too, only to see what it collects.
+    environment[passed.VARIABLE] = os.environ.get(passed.VARIABLE, "") if session.name in STAGES else ""
     if isinstance(step, Program) and step.line.startswith(SCENARIOS) and (missing := missing_docker_requirement()):
         raise NotAvailableError(f"{missing}; then run `make molecule`")
     if step.case:
@@ -50,17 +54,17 @@ def run_step(session: nox.Session, step: Step, skipped_file: str) -> bool:
 
 def run_steps(session: nox.Session, steps: Sequence[Step]) -> None:
     """Run all steps. The session is a success only if they have passed and skipped nothing."""
-    passed, skipped = [], []
+    results, skipped = [], []
     with session.chdir(ROOT), tempfile.NamedTemporaryFile("r", prefix="skipped-") as noted:
         for step in steps:
             try:
-                passed.append(run_step(session, step, noted.name))
+                results.append(run_step(session, step, noted.name))
             except NotAvailableError as missing:
                 session.warn(str(missing))
-                passed.append(may_skip(missing))
+                results.append(may_skip(missing))
                 skipped.append(f"because {missing}")
         skipped += [f"in part: {line}" for line in noted.read().splitlines()]
-    if not all(passed):
+    if not all(results):
         raise CommandFailed
     if skipped:
         # The list of results has no reasons, so they follow it.
@@ -68,10 +72,34 @@ def run_steps(session: nox.Session, steps: Sequence[Step]) -> None:
         session.skip()
 
 
+def run_unless_passed(session: nox.Session, steps: Sequence[Step], record: passed.Record) -> None:
+    """Run a session of `make test-all`. A stage of the integration tests remembers each test itself."""
+    if session.name == "contract":
+        # It is the first session of the last call of nox.
+        atexit.register(lambda: print(record.summary()))
+        record.note("due", *STAGES)
+    if session.name in record.passed():
+        session.log("It has passed on this code before.")
+        return
+    record.note("due", session.name)
+    try:
+        run_steps(session, steps)
+    except CommandFailed:
+        record.note("failed", session.name)
+        raise
+    except nox.sessions._SessionSkip:
+        record.note("skipped", session.name)
+        raise
+    record.note("passed", session.name)
+
+
 def add_session(name: str, steps: Sequence[Step], *tags: str) -> None:
     # nox makes no environment: a case of the matrix needs two, and a Python that has to be downloaded first.
     register = nox.session(name=name, tags=tags, venv_backend="none")
-    register(lambda session: run_steps(session, steps))
+    if folder := os.environ.get(passed.VARIABLE):
+        register(lambda session: run_unless_passed(session, steps, passed.Record(folder)))
+    else:
+        register(lambda session: run_steps(session, steps))
 
 
 for name, steps in {**LINTERS, **SUITES}.items():

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field, replace
 
 from tools.matrix import ENDS, Case
 
+from lab.checkout import CHECKOUT
 from lab.servers.binaries import SERVERS_VARIABLE, conda_forge_specs
 from lab.servers.deployment import FOLDER_VARIABLE
 
@@ -93,10 +94,11 @@ NOT_QUICK = (
     "tests/unit/plugins/module_utils/_move/test_move_to_target.py",
     "tests/unit/plugins/module_utils/_move/test_order.py",
     "tests/unit/plugins/module_utils/_move/test_restarted.py",
+    "tests/unit/plugins/module_utils/_recover/test_recover.py",
     "tests/unit/plugins/plugin_utils/_guard/test_names.py",
     "tests/unit/specification/test_interleavings.py",
 )
-"""The unit tests that `make quick` leaves out. Together they take longer than all others."""
+"""The unit tests that `make quick` and `make test` leave out. Together they take longer than all others."""
 # Sentinel writes its file during a switchover. On a slow disk, that alone can take longer than the module waits.
 _IN_MEMORY = {FOLDER_VARIABLE: "/dev/shm"} if os.access("/dev/shm", os.W_OK) else {}
 # A container's /dev/shm has 64 MB by default, which is enough only for the timed tests.
@@ -132,12 +134,16 @@ def further_cases(tests: Pytest) -> Pytest:
 
 STAGES = {"timed": TIMED, "modules": MODULES, "playbooks": PLAYBOOKS}
 """The integration tests, in the order in which they run."""
-SCOPES = {"smoke": "smoke", "ci": "ci and not smoke"}
-"""The markers of the integration tests in `make test`, and in the rest of `.ci/run`."""
+WITH_SMOKE_TESTS = sorted(
+    str(it.relative_to(CHECKOUT))
+    for it in CHECKOUT.glob("tests/integration/*/test_*.py")
+    if "mark.smoke" in it.read_text()
+)
+"""Each process of pytest would need half a minute to collect all integration tests."""
 
 SUITES: Mapping[str, Sequence[Step]] = {
     "unit": [UNIT],
-    # `make test` runs the files that this one leaves out.
+    # `.ci/run` runs the files that this one leaves out.
     "unit-quick": [replace(UNIT, options=["-q", *(f"--ignore={path}" for path in NOT_QUICK)])],
     "coverage": [COVERAGE],
     "contract": [CONTRACT],
@@ -145,11 +151,8 @@ SUITES: Mapping[str, Sequence[Step]] = {
     "contract-ci": [replace(CONTRACT.only("tooling and ci"), processes=0)],
     # The files say what each test has cost.
     **{stage: [replace(tests, options=[f"--junitxml=.cache/times/{stage}.xml"])] for stage, tests in STAGES.items()},
-    **{
-        f"{stage}-{scope}": [tests.only(markers)]
-        for stage, tests in STAGES.items()
-        for scope, markers in SCOPES.items()
-    },
+    **{f"{stage}-smoke": [replace(tests.only("smoke"), paths=WITH_SMOKE_TESTS)] for stage, tests in STAGES.items()},
+    **{f"{stage}-ci": [tests.only("ci and not smoke")] for stage, tests in STAGES.items()},
     "sanity-ci": [Program(f"python tests/tools/sanity.py --only {ENDS[0].core}")],
     "molecule": [Program(SCENARIOS)],
     "molecule-smoke": [Program(f"{SCENARIOS} test")],

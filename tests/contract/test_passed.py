@@ -1,0 +1,62 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""`make test-all` can be stopped and continued, and its record says what is left."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+
+import pytest
+from tools import passed
+
+pytestmark = [pytest.mark.tooling, pytest.mark.ci]
+
+CONFTEST = """
+from tools import passed
+
+def pytest_configure(config):
+    config.pluginmanager.register(passed.Remember(passed.Record("record"), lambda name: name.partition("::")[0]))
+"""
+TESTS = """
+import pathlib, pytest
+
+@pytest.mark.parametrize("name", {names})
+def test_it(name):
+    with open("ran", "a") as file:
+        print(name, file=file)
+    assert name != "flaky" or pathlib.Path("mended").exists()
+"""
+
+
+@pytest.mark.parametrize("processes", [0, 2])
+def test_second_call_runs_only_the_files_with_a_test_that_has_not_passed(tmp_path, processes):
+    (tmp_path / "conftest.py").write_text(CONFTEST)
+    (tmp_path / "test_a.py").write_text(TESTS.format(names=["good"]))
+    (tmp_path / "test_b.py").write_text(TESTS.format(names=["fellow", "flaky"]))
+    record = passed.Record(str(tmp_path / "record"))
+
+    def call():
+        (tmp_path / "ran").write_text("")
+        status = subprocess.run(
+            [sys.executable, "-m", "pytest", f"-n{processes}"], cwd=tmp_path, check=False
+        ).returncode
+        return status, sorted((tmp_path / "ran").read_text().split())
+
+    assert call() == (1, ["fellow", "flaky", "good"])
+    assert record.summary().endswith("Left: 1\n  test_b.py::test_it[flaky]")
+    (tmp_path / "mended").touch()
+    assert (call(), call()) == ((0, ["fellow", "flaky"]), (0, []))
+    assert record.summary().endswith("Failed before it passed: 1\n  test_b.py::test_it[flaky]\nSkipped: 0\nLeft: 0")
+
+
+@pytest.mark.parametrize(
+    ("changed", "left"),
+    [("plugins", set()), ("tests/a.py", {"molecule"}), ("galaxy.yml", {"molecule", "tests/a.py::test"})],
+)
+def test_change_voids_only_what_depends_on_it(tmp_path, monkeypatch, changed, left):
+    monkeypatch.setattr(passed, "digest", lambda *_paths: "old")
+    passed.Record(str(tmp_path)).note("passed", "molecule", "lint", "tests/a.py::test")
+    monkeypatch.setattr(passed, "digest", lambda *paths: "new" if {changed, "."} & set(paths) else "old")
+    assert passed.Record(str(tmp_path)).passed() == left
