@@ -102,8 +102,9 @@ def test_rewrite_changes_no_setting_under_any_name_that_the_server_knows(spec):
         (node,) = deployment.nodes()
         with node.client() as client:
             settings = {name: value for name, value in client.config_get("*").items() if value and "." not in name}
-        # Redis 6 takes only one class on a line.
-        del settings["client-output-buffer-limit"]
+        # Redis 6 does not read these as it reports them.
+        for name in ("client-output-buffer-limit", "watchdog-period"):
+            settings.pop(name, None)
         for names in (
             sorted(settings),
             [it for it in settings if not it.startswith(("commandlog", "replica", "primary"))],
