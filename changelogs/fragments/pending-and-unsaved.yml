@@ -3,7 +3,8 @@ breaking_changes:
   - >-
     rolling - a run stops at the first host whose restart has harmfully dropped a value that was set with ``CONFIG SET``
     and never saved, or an address of ``bind`` that clients use. Put the value into redis.conf, or add
-    ``takeover_settings`` to ``waivers``.
+    ``takeover_settings`` to ``waivers``. If such a restart leaves a replica unable to take over, the run now stops even
+    if another replica could.
   - >-
     rolling - the waiver ``takeover_users`` no longer covers a user who is logged in, and whose login was never saved.
     Put that user into the files.

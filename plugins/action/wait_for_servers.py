@@ -35,5 +35,6 @@ class ActionModule(PollingAction):
         return min(interval_s, waited_s / 4) if self._task.args.get("_watch") else interval_s
 
     def is_end(self, seen: Mapping[str, Any], first: bool) -> bool:
-        """Starting the watcher of a rolling maintenance takes one run of the module, and so does a SENTINEL SET."""
-        return "watcher_file" in seen or "_sentinel_set" in self._task.args or super().is_end(seen, first)
+        """Starting the watcher of a rolling maintenance takes one run of the module, and so do its other errands."""
+        has_errand = not {"_holds", "_sentinel_set"}.isdisjoint(self._task.args)
+        return "watcher_file" in seen or has_errand or super().is_end(seen, first)

@@ -73,6 +73,7 @@ class Started:
         self._module = module
         self.plugin._display = self.terminal
         self.plugin._execute_module = self._execute
+        self.plugin._can_fork = lambda _task_vars: False
 
     def run(self, **variables: Any) -> dict[str, Any]:
         """Run the task, and return its result."""

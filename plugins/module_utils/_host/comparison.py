@@ -52,14 +52,19 @@ class State(NamedTuple):
     """The last known state: what the files said when they last had no pending edit, as salted hashes.
 
     The ``settings`` or the ``users`` are ``None`` if they are not known. With an aclfile, they are in different files.
+    If it ``is_partial``, only the listed settings are known: the node was seen to run them, but a line may be deleted.
     """
 
     salt: str
     settings: Optional[Values] = None
     users: Optional[Values] = None
+    is_partial: bool = False
 
     def of(self, name: str) -> Optional[Values]:
-        return self.users if is_of_user(name) else self.settings
+        """Return the part that knows about a name."""
+        if is_of_user(name):
+            return self.users
+        return None if self.is_partial and name not in (self.settings or ()) else self.settings
 
 
 def is_of_user(name: str) -> bool:
@@ -93,7 +98,8 @@ def state_of(lines: Sequence[Line], options: Collection[str], node: Node, salt: 
     """Return the state of files with these ``lines``, for a command line that has these ``options``."""
     values = {**saved_values(lines, node, salt), **{f"--{name}": "" for name in options}}
     hashes = {name: fingerprint(salt, value) for name, value in values.items()}
-    return State(salt, *({k: it for k, it in hashes.items() if is_of_user(k) == part} for part in (False, True)))
+    settings, users = ({k: it for k, it in hashes.items() if is_of_user(k) == part} for part in (False, True))
+    return State(salt, settings, users)
 
 
 def agrees(name: str, saved: Values, running: Values) -> Optional[bool]:
@@ -165,6 +171,28 @@ def _kind(
         runs_old_value = before in (None, fingerprint(known.salt, runs)) or name.startswith(RULES)
         return UNKNOWN if may_be_set and not runs_old_value else PENDING
     return UNSAVED if may_be_set else ""
+
+
+def learned(
+    known: State, now: State, saved: Values, node: Node, found: Sequence[Difference], is_rewritten: bool
+) -> State:
+    """Return the last known state after a comparison that has ``found`` these differences.
+
+    ``now`` is the state of the files, and ``saved`` their values. If the comparison has seen that the file
+    ``is_rewritten``, it has found every deleted line.
+    """
+    edited = {is_of_user(it.name) for it in found if it.kind != UNSAVED}
+    verdicts = {name: agrees(name, saved, node.values) for name in {*saved, *filter(is_of_user, node.values)}}
+    # A node shows all its users, so none can be deleted unseen.
+    are_users_known = known.users is not None or all(it for name, it in verdicts.items() if is_of_user(name))
+    users = now.users if are_users_known and True not in edited else known.users
+    is_whole = known.settings is not None and not known.is_partial
+    # A rewrite keeps a rename-command, but no other line that the node does not report.
+    unseen = [name for name, it in verdicts.items() if it is None and name != "rename-command" and not is_of_user(name)]
+    if False not in edited and (is_whole or (is_rewritten and not unseen)):
+        return State(now.salt, now.settings, users)
+    running = {name: it for name, it in (now.settings or {}).items() if verdicts.get(name)}
+    return State(now.salt, {**(known.settings or {}), **running}, users, not is_whole)
 
 
 def _shown(name: str, *values: Optional[str]) -> List[str]:

@@ -14,7 +14,7 @@ import re
 from typing import Any, Dict, List, Mapping, NamedTuple, Sequence, Tuple
 
 from .._model.settings_table import canonical_name
-from .comparison import UNSAVED, Node, State, compare, is_of_user, saved_values, sentinel_edits, state_of
+from .comparison import Node, State, compare, is_of_user, learned, saved_values, sentinel_edits, state_of
 from .config import Files, read_files
 from .containers import inspect
 from .directives import Line, Values, fingerprint, parse, values_of
@@ -108,19 +108,18 @@ class _NodeFiles:
         lines, options = self._resolved(files.lines), self.launch.options
         now = state_of(lines, options, self.node, self.salt)
         known = self._known(files, now)
-        rewritten = parse(self.machine.read(self.file)) if source == self.copy else []
+        text = self.machine.read(self.file)
+        rewritten = parse(text) if source == self.copy and text != self.machine.read(source) else []
         differences = compare(lines, options, self.node, known, rewritten)
-        edited = {is_of_user(it.name) for it in differences if it.kind != UNSAVED}
-        has_plain_settings = known.settings is not None and False not in edited
-        has_plain_users = known.users is not None and True not in edited
+        saved = saved_values(lines, self.node, self.node.salt)
+        state = learned(known, now, saved, self.node, differences, bool(rewritten))
         if asked["writes_note"]:
-            settings = now.settings if has_plain_settings else known.settings
-            self._write_note(State(self.salt, settings, now.users if has_plain_users else known.users), source)
+            self._write_note(state, source)
         return {
             "verdict": verdict,
             "differences": [it._asdict() for it in differences],
-            "is_unedited": has_plain_settings and (has_plain_users or bool(files.acl_paths)),
-            "may_rewrite": self._may_rewrite(lines, files),
+            "is_unedited": state == (now._replace(users=state.users) if files.acl_paths else now),
+            "may_rewrite": self._may_rewrite(saved, files),
             "has_aclfile": bool(files.acl_paths),
             "has_command_line": ".conf" in self.launch.command and "$" not in self.launch.command,
             "shadowed": self._shadowed(source, files),
@@ -140,8 +139,10 @@ class _NodeFiles:
             # A node may have restarted since a killed run, but never from its copy.
             return self.copy not in paths and all(self.machine.changed_s(it) <= started_s for it in paths)
 
-        settings = now.settings if are_old([*files.paths, *self.launch.unit_files]) else noted.get("settings")
-        return State(self.salt, settings, now.users if are_old(files.acl_paths or files.paths) else noted.get("users"))
+        users = now.users if are_old(files.acl_paths or files.paths) else noted.get("users")
+        if are_old([*files.paths, *self.launch.unit_files]):
+            return State(self.salt, now.settings, users)
+        return State(self.salt, noted.get("settings"), users, bool(noted.get("is_partial")))
 
     def _alone(self, path: str) -> Tuple[Values, Node]:
         """Return the values of a file without those that it includes, and the values that a rewrite puts into it."""
@@ -167,11 +168,10 @@ class _NodeFiles:
         if note != self.note:
             self.machine.try_to_write(f"{self.file}.redis_ha_note", json.dumps(note), f"{self.file}.redis_ha_new")
 
-    def _may_rewrite(self, lines: Sequence[Line], files: Files) -> bool:
+    def _may_rewrite(self, saved: Values, files: Files) -> bool:
         """A rewrite copies each user and module into the main file, and a node does not start with the same one twice."""
-        modules = saved_values(lines, self.node, self.node.salt).get("loadmodule")
         is_included = any(name in ("user", "loadmodule") for name, _words in files.included)
-        return not is_included and self.node.values.get("loadmodule") in (None, modules)
+        return not is_included and self.node.values.get("loadmodule") in (None, saved.get("loadmodule"))
 
     def _shadowed(self, source: str, files: Files) -> List[str]:
         """Return the settings of included files for which a rewrite has appended another value, which wins."""

@@ -170,15 +170,16 @@ class OwnFiles:
     def _put_back(self, kept: Mapping[NodeFile, Answer], running: Result) -> None:
         """Leave the rewrite of each file that had no pending edit, restore the others, and name what stays unsaved."""
         self._hosts.timeouts = _PATIENCE_AFTERWARDS
-        unedited = [
-            it for it, answer in kept.items() if it.path in answer.files.unedited or answer.comparison(it).is_unedited
-        ]
         found = {it.address: answer.comparison(it) for it, answer in kept.items()}
-        # Only a node on which somebody has set a value can have an unsaved one. Its rewrite shows all of them.
+        old = [it for it, answer in kept.items() if it.path in answer.files.unedited]
+        # The rewrite shows what the node does not: which of its values are not the defaults.
+        doubted = (it for it in kept if not (it in old or found[it.address].is_unedited or found[it.address].fault))
+        found |= self._hosts.compare(doubted, running, True, of_copy=True)
+        unedited = [it for it in kept if it in old or found[it.address].is_unedited]
+        # Only a node on which somebody has set a value can have an unsaved one.
         was_set = [
             it for it in kept if running.get(it.address, {}).get("may_have_set_users") and not found[it.address].fault
         ]
-        found |= self._hosts.compare((it for it in was_set if it not in unedited), running, False, of_copy=True)
         answers = self._hosts.run_script({it: "put_back_mode" if it in unedited else "put_back" for it in kept})
         lost = {it.item.host for it in answers if it.rc is None}
         found |= self._hosts.compare((it for it in was_set if it in unedited and it.host not in lost), running, True)

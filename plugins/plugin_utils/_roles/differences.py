@@ -16,6 +16,8 @@ from ...module_utils._input.secrets import printable
 from ...module_utils._model.abridged import abridged, grouped
 from .pending_edits import Answer, Comparison, Difference
 
+HOW_TO_SAVE_A_USER = "A user's line from ACL LIST must replace its old line, and belongs in the aclfile if there is one"
+"""A node does not start with two lines for one user, or with users in both files."""
 _MOST_NAMED = 20
 _KINDS = {UNSAVED: " (unsaved)", UNKNOWN: " (pending or unsaved)"}
 _SIZES = re.compile(r"maxmemory(-clients)?|.*-(size|limit|len|bytes)( \w+)?")
@@ -41,6 +43,10 @@ def _listed(differences: Iterable[Difference]) -> str:
     return abridged(dict.fromkeys(map(_described, differences)), _MOST_NAMED)
 
 
+def _of_users(differences: Iterable[Difference]) -> str:
+    return f". {HOW_TO_SAVE_A_USER}" if any(is_of_user(it.name) for it in differences) else ""
+
+
 def restart_lines(answers: Iterable[Answer]) -> list[str]:
     """Return the lines of a plan that say what the restarts will change. Hosts that are alike share a line."""
     said = ((answer.item.host, line) for answer in answers for line in _of_host(list(answer.comparisons.values())))
@@ -52,11 +58,8 @@ def _of_host(comparisons: Sequence[Comparison]) -> Iterator[str]:
     if changed := [it for it in found if it.kind != OVERRIDDEN]:
         is_sure = all(it.has_command_line for it in comparisons if it.differences and not it.is_sentinel)
         proviso = "" if is_sure else ", except for what a command line sets"
-        advice = (
-            ". To keep an unsaved value, first put it into redis.conf"
-            if any(it.kind in _KINDS for it in changed)
-            else ""
-        )
+        unsaved = [it for it in changed if it.kind in _KINDS]
+        advice = f". To keep an unsaved value, first put it into redis.conf{_of_users(unsaved)}" if unsaved else ""
         yield f"a restart will change {_listed(changed)}{proviso}{advice}"
     if names := dict.fromkeys(it.name for it in found if it.kind == OVERRIDDEN):
         yield f"the command line overrides {abridged(names)}, so the value in redis.conf has no effect"
@@ -81,9 +84,7 @@ def only_in_memory(file: str, comparison: Comparison) -> Iterator[str]:
         ]
         if not (dropped := [it for it in found if it.kind in _KINDS]):
             continue
-        remedy = "To keep the running values, put them into that file" + "; ACL LIST shows the users' lines" * any(
-            is_of_user(it.name) for it in dropped
-        )
+        remedy = f"To keep the running values, put them into that file{_of_users(dropped)}"
         if (is_in_aclfile or comparison.may_rewrite) and all(it.kind != PENDING for it in found):
             remedy = f"{remedy}. If nobody has edited the file, {command} on the node saves them"
         yield f"the node differs from {place}, so a restart will change {_listed(dropped)}. {remedy}."

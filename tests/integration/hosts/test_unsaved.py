@@ -44,6 +44,8 @@ def test_own_play_saves_each_rotated_password_after_an_earlier_switchover_and_sh
     with Site(workspace, node_config=[f"user app on >{passwords[0]} ~* +@all"]) as site:
         # This host echoes all that it is sent.
         site.inventory.write_text(site.inventory.read_text().replace("redis-c ", "redis-c ansible_ssh_extra_args=-tt "))
+        # As after Sentinel's own failover.
+        everywhere(site, "CONFIG", "REWRITE")
         said = switch_over(site)
         for password in passwords[1:]:
             everywhere(site, "ACL", "SETUSER", "app", "resetpass", f">{password}")

@@ -103,12 +103,14 @@ def judge_batch(
     later_hosts: Sequence[str],
     tolerated: Collection[str],
     first_masters: Collection[str] = (),
+    dropping: Collection[str] = (),
 ) -> tuple[str, list[str]]:
     """Decide whether unpromotable replicas on the hosts just maintained (``batch``) must stop the rolling maintenance.
 
     Return (error message or "", warnings). ``blockers`` says which replicas cannot be promoted. The run stops if the
     same change on ``later_hosts`` would leave no replica to promote. The replica addresses in ``tolerated`` only cause
     a warning. So do the ``first_masters`` if no switchover is left, because nobody has seen them as replicas before.
+    Nothing else excuses the nodes that are ``dropping`` values which may be unsaved, because nobody has meant that.
     """
     blocked = {it.address for it in blockers}
     failures, warnings = [], []
@@ -119,7 +121,9 @@ def judge_batch(
         text = f"a replica of {group.name} cannot take over: {_describe(own)}"
         has_spare = any(node.address not in (*blocked, group.master) for node in group.candidates(later_hosts))
         excused = (*tolerated, *(() if group.master_on(later_hosts) else first_masters))
-        if has_spare or all(it.address in excused for it in own):
+        if any(it.address in dropping and it.address not in tolerated for it in own):
+            failures.append(f"{text} Its restart may have dropped unsaved values, which each node needs in its files.")
+        elif has_spare or all(it.address in excused for it in own):
             warnings.append(f"Warning: {text}")
         else:
             failures.append(text)
@@ -136,11 +140,11 @@ def without_priority(address: str) -> Blocker:
     return Blocker(address, "replica_priority", detail, "Give it its old priority again.")
 
 
-def other_settings(health: Iterable[Health], nodes: Collection[str]) -> list[str]:
-    """Return a warning if the ``nodes`` have other settings than their masters, which have not restarted yet."""
+def other_settings(health: Iterable[Health], nodes: Collection[str], edited: Collection[str]) -> list[str]:
+    """Warn if the ``nodes`` have other settings than their masters, which have not restarted yet, unless those are ``edited``."""
     checks = (it for result in health for it in result.checks if it.name == "takeover_settings")
     found = [it for it in checks if set(it.servers) & set(nodes)]
-    rows = (row for check in found for row in check.differences)
+    rows = (row for check in found for row in check.differences if row["setting"] not in edited)
     settings = dict.fromkeys(f"{it['setting']} {it['replica']} instead of {it['master']}" for it in rows)
     warning = (
         f"Warning: unlike the master, {abridged(it.servers[0] for it in found)} now has {', '.join(settings)}. If the "

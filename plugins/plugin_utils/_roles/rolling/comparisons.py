@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import replace
 
+from ....module_utils._host.comparison import PENDING, UNKNOWN, UNSAVED
 from ....module_utils._model.wording import with_verb
 from ..._records.health import Topology
 from ..._records.parser import parse
@@ -94,12 +95,16 @@ def check_takeover(turn: Turn) -> None:
     groups = batch.groups({it.item: it.snapshot for it in health}, record)
     later_hosts = [host for host in record.hosts if host not in (*record.done, *batch.hosts)]
     tolerated = [it.address for it in blockers] if FIT_REPLICAS in batch.waivers else record.blocked_before
-    failure, warnings = judge_batch(groups, blockers, batch.hosts, later_hosts, tolerated, record.masters.values())
+    differences = [(node, it) for node in masters for it in record.differences.get(node, ())]
+    dropping = [node for node, it in differences if it.kind in (UNSAVED, UNKNOWN)]
+    failure, warnings = judge_batch(
+        groups, blockers, batch.hosts, later_hosts, tolerated, record.masters.values(), dropping
+    )
     first = (it for it in groups if it.master_on(later_hosts) and not it.on(record.done))
     nodes = (node.address for it in first for node in it.on(batch.hosts))
     # Unless another node has run CONFIG SET, a new value is the user's edit, and no loss.
     doubted = [it for it in nodes if now.abilities.get(it, {}).get("settings_at_run_time", True)]
-    turn.show(warnings or other_settings(health, doubted))
+    turn.show(warnings or other_settings(health, doubted, [it.name for _node, it in differences if it.kind == PENDING]))
     _stop_if_harmed(turn, failure)
 
 

@@ -18,7 +18,7 @@ from ....module_utils._model.settings_table import MATTERS
 from ..._common.results import Result
 from ..._records.parser import parse
 from ..._records.task import TaskResult
-from ..differences import as_typed
+from ..differences import HOW_TO_SAVE_A_USER, as_typed
 from ..pending_edits import Difference
 from .turn import Turn
 
@@ -77,8 +77,8 @@ def dropped_values(
     if names := dict.fromkeys(it for them in users.values() for it in them):
         said += [
             f"{abridged(it for it in users if users[it])} has dropped the unsaved login of the user {abridged(names)}, "
-            "with which clients are logged in. Copy that user's line from the master's ACL LIST into each node's "
-            "aclfile, or else its redis.conf. No waiver applies while those clients are connected."
+            f"with which clients are logged in. Save that user on each node. {HOW_TO_SAVE_A_USER}. No waiver applies "
+            "while those clients are connected."
         ]
     return " ".join(said)
 

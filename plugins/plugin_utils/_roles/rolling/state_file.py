@@ -14,7 +14,6 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, fields, replace
 from typing import Any
 
-from ....module_utils._host.comparison import UNSAVED
 from ....module_utils._model.abridged import abridged
 from ....module_utils._model.formats import STATE_FORMAT, FormatError, require_format
 from ..._common.host_match import LookUp, host_of, host_part, resolved_hosts
@@ -93,7 +92,7 @@ class Record:
         mounts: Address of a node in a container -> the fields of its ``Mount``, which a stopped container does not show.
         dependents: Host -> the units that its unfinished restart may have stopped together with its servers.
         before: What the servers on the hosts in ``in_hand`` could do before the first attempt at those hosts.
-        differences: Address of a node on those hosts -> its unsaved values. Address of a Sentinel -> its pending edits.
+        differences: Address of a node on those hosts -> what its restart changes. Address of a Sentinel -> its pending edits.
         refused_questions: The commands that a server has refused to the run, and of which the run has told.
         has_unsure_roles: Whether a node may have restarted as a second master without the run seeing it.
     """
@@ -359,14 +358,14 @@ def with_looks(record: Record, looks: Mapping[str, Look]) -> Record:
 
 
 def with_differences(record: Record, answers: Iterable[Answer], hosts: Collection[str]) -> Record:
-    """Return the state with the unsaved values of the nodes on ``hosts``, and the pending edits of all Sentinels.
+    """Return the state with the differences of the nodes on ``hosts``, and the pending edits of all Sentinels.
 
     What was noted earlier stays once a restart or a switchover may have erased it.
     """
     found = dict(record.differences)
     for host, server, comparison in ((it.item.host, *row) for it in answers for row in it.comparisons.items()):
         may_be_erased = (record.moves or record.pending) if comparison.is_sentinel else host in record.in_hand
-        new = [it for it in comparison.differences if comparison.is_sentinel or (it.kind == UNSAVED and host in hosts)]
+        new = [it for it in comparison.differences if comparison.is_sentinel or host in hosts]
         found[server] = tuple(
             {it.name: it for it in (*(found.get(server, ()) if may_be_erased else ()), *new)}.values()
         )

@@ -15,6 +15,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.comparison
     Node,
     State,
     compare,
+    learned,
     saved_values,
     sentinel_edits,
     state_of,
@@ -109,6 +110,29 @@ def test_side_of_a_difference(then, now, runs, found):
     running.values.update({"hz": "********"} if "*" in runs else {})
     known = State("note") if then is None else state_of(lines(then), (), running, "note")
     assert {it.name: it.kind for it in compare(lines(now), (), running, known)} == found
+
+
+@pytest.mark.parametrize(
+    ("file", "runs", "rewritten", "is_whole"),
+    [
+        ("hz 10", "", "", False),
+        ("hz 10", "", "hz 10", True),
+        ("hz 10;rename-command KEYS ''", "", "hz 10;rename-command KEYS ''", True),
+        pytest.param("hz 10", "loglevel debug", "hz 10;loglevel debug", False, id="a deleted line"),
+        pytest.param("hz 10;from-the-future 1", "", "hz 10;# ??? from-the-future 1", False, id="an erased line"),
+        ("hz 10;timeout 5", "", "hz 10;timeout 0", False),
+    ],
+)
+def test_newer_file_is_known_in_the_lines_that_the_node_runs_and_as_a_whole_only_by_a_rewrite(
+    file, runs, rewritten, is_whole
+):
+    running = node(runs)
+    found = compare(lines(file), (), running, State("note"), lines(rewritten))
+    now, saved = state_of(lines(file), (), running, "note"), saved_values(lines(file), running, "salt")
+    known = learned(State("note"), now, saved, running, found, bool(rewritten))
+    later = {it.name: it.kind for it in compare(lines(file), (), node("hz 20;user app on"), known)}
+    assert (known == now, later["hz"], later["user app"]) == (is_whole, "unsaved", "unsaved")
+    assert later.get("timeout", "unknown") == "unknown"
 
 
 def test_nothing_is_unsaved_on_a_node_that_has_never_run_config_set():

@@ -67,14 +67,14 @@ def test_plan_names_the_edit_of_a_sentinel_that_it_does_not_restart():
     assert line == "redis-2: a switchover will erase shop quorum 2 -> 1 from sentinel.conf. Use SENTINEL SET"
 
 
-def restart(differences, values, of_master=(), state=None, server=NODE, **more):
+def restart(differences, values, of_master=(), state=None, server=NODE, health=None, **more):
     after = {**seen(), "_running": {NODE: {"values": values}, MASTER: {"values": dict(of_master)}, SENTINEL: values}}
     after["masters"]["shop"]["sentinels"][1]["process_run_id"] = "new"
     before = seen()
     before["masters"]["shop"]["sentinels"][1]["process_run_id"] = "old"
     answers = {"copy": [differing("redis-2", *differences, server=server, is_sentinel=server == SENTINEL)]}
     given = {"edits": {"hosts": ["redis-2"]}, "servers": [NODE, SENTINEL], "on_hosts": answers, **more}
-    return visit(before, after, state, steps=STEPS, **given)
+    return visit(before, after, state, steps=STEPS, health=health, **given)
 
 
 @pytest.mark.parametrize(
@@ -95,6 +95,17 @@ def test_restart_that_harmfully_drops_an_unsaved_value_stops_the_run(difference,
     done = restart([difference], values, waivers=waivers)
     assert ("add these lines" in done.stopped["msg"], "cordon" in done.calls) == (is_stopped, is_stopped)
     assert ("differences" in done.state) == is_stopped
+
+
+@pytest.mark.parametrize(("kind", "is_stopped"), [("unknown", True), ("pending", False)])
+def test_good_replica_elsewhere_does_not_excuse_one_that_may_have_dropped_an_unsaved_value(kind, is_stopped):
+    blocker = {"address": NODE, "error": "takeover_data", "detail": "too small", "remedy": "Raise it."}
+    health = {"checks": [], "snapshot": seen()["masters"]["shop"], "promotion_blockers": [blocker]}
+    done = restart([("maxmemory", kind, *LIMIT[2:])], {}, state={**planned(), "done": ["redis-3"]}, health=health)
+    assert ("which each node needs in its files" in done.stopped["msg"], done.stopped["stage"] == "") == (
+        is_stopped,
+        not is_stopped,
+    )
 
 
 def test_resumed_run_stops_again_until_the_node_has_the_value():

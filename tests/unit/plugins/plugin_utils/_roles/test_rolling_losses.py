@@ -50,8 +50,10 @@ def planned(look="", state=""):
     return plan(asked(with_files(), answers=[answer("redis-2", stdout)], state=state))["state"]
 
 
-def visit(before, after, state=None, checks=(), steps=("check", "drain", "prove", "check_takeover"), **more):
-    health = {"checks": list(checks), "snapshot": after["masters"]["shop"]}
+def visit(
+    before, after, state=None, checks=(), steps=("check", "drain", "prove", "check_takeover"), health=None, **more
+):
+    health = health or {"checks": list(checks), "snapshot": after["masters"]["shop"]}
     given = {"state": json.dumps(state or planned()), "before": health, "drain": {"masters": []}, **more}
     return Visit(at(["redis-2"], topology_info=[before, after], **given), steps, cordon=False)
 
