@@ -447,9 +447,7 @@ def test_each_step_is_shown_once_where_it_happens(workspace: Workspace, tmp_path
         "Hook maintenance",
         "Wait until every server is back, and run the post-check",
         "Hook after",
-        "Note which servers were restarted, and check that the replicas can take over",
-        "Lift any cordon that the run has set",
-        "Record the host as done",
+        "Compare the servers with what they were, and record the host as done",
     )
     assert tuple(re.findall(rf"^TASK \[.* : ({'|'.join(steps)})\]", run.stdout, re.MULTILINE)) == steps
     assert [run.result(it)["changed"] for it in ("Record the start", "Cordon the host")] == [False, True]
