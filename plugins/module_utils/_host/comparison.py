@@ -6,7 +6,7 @@
 Pure. This module is private to the collection redis_ha.sentinel.
 """
 
-from typing import Collection, List, Mapping, NamedTuple, Optional, Sequence
+from typing import Collection, List, NamedTuple, Optional, Sequence
 
 from .._model.no_log import is_masked
 from .._model.settings_table import DEFAULTS
@@ -209,7 +209,7 @@ def _login(value: str) -> str:
     return "no password" if not count else "1 password" if count == 1 else f"{count} passwords"
 
 
-def sentinel_edits(lines: Sequence[Line], running: Mapping[str, str]) -> List[Difference]:
+def sentinel_edits(lines: Sequence[Line], running: Values) -> List[Difference]:
     """Return the pending edits of a sentinel.conf. A Sentinel saves each ``SENTINEL SET``, so nothing is unsaved.
 
     The names, also those of ``running``, are ``MASTER OPTION``, as that command takes them.
@@ -221,4 +221,5 @@ def sentinel_edits(lines: Sequence[Line], running: Mapping[str, str]) -> List[Di
             saved.update({f"{words[1]} {option}": it for option, it in {**usual, "quorum": words[-1]}.items()})
         else:
             saved[f"{words[1]} {words[0].lower()}"] = words[2]
-    return [Difference(name, PENDING, it, saved[name]) for name, it in running.items() if saved.get(name, it) != it]
+    edited = (name for name in running if agrees(name, saved, running) is False)
+    return [Difference(name, PENDING, running[name], saved[name]) for name in edited]

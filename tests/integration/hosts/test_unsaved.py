@@ -54,7 +54,7 @@ def test_own_play_saves_each_rotated_password_after_an_earlier_switchover_and_sh
         replica.run("systemctl restart redis-server")
 
         assert [logs_in(replica, "app", it) for it in passwords] == [False, False, True]
-        assert "a restart will change" not in said
+        assert ("a restart will change" in said, 'main("""' in said) == (False, False), "that would show the salt"
         shown = said + "".join(host.read(f"{FILE}.redis_ha_note") for host in site.hosts)
         assert not [it for password in passwords for at in range(15) if (it := password[at : at + 6]) in shown]
 
