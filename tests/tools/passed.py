@@ -28,6 +28,7 @@ RANK = ("passed", "skipped", "failed")
 @functools.cache
 def digest(*paths: str) -> str:
     """Return a hash of the checkout's files at these paths, also of those that are not committed."""
+    # Without what .gitignore lists, such as bytecode.
     command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", "--", *paths]
     names = sorted(filter(None, subprocess.check_output(command, cwd=CHECKOUT, text=True).split("\0")))
     files = (name.encode() + (CHECKOUT / name).read_bytes() for name in names if (CHECKOUT / name).is_file())

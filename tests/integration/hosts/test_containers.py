@@ -60,7 +60,9 @@ def test_restart_touches_only_the_servers_containers_and_keeps_the_edit_of_a_mou
         assert "Warning: " not in plan_of(run)
         assert restarted_since(site, before) == servers_of(*site.hosts)
         assert [site.command(host, 6379, "CONFIG", "GET", "timeout")[1] for host in site.hosts] == ["777"] * 3
-        assert [host.run("ls /srv/node | grep -v redis_ha_note | grep redis_ha", check=False) for host in site.hosts] == [""] * 3
+        assert [
+            host.run("ls /srv/node | grep -v redis_ha_note | grep redis_ha", check=False) for host in site.hosts
+        ] == [""] * 3
 
 
 @pytest.mark.parametrize("engine", [DOCKER, QUADLETS], ids=["Docker", "Quadlets"])
