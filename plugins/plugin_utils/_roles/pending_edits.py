@@ -145,11 +145,14 @@ class Answer:
 class Hosts(Protocol):
     """What _action/host_files.py does on the hosts. ``running`` is the key ``_running`` of topology_info."""
 
-    def look(self, files: Sequence[NodeFile], running: Result, writes_note: bool = False) -> list[Answer]: ...
+    def look(self, files: Sequence[NodeFile], running: Result, writes_note: bool = False) -> list[Answer]:
+        """Look at the files, and compare them with what their servers run."""
 
-    def copy(self, files: Sequence[NodeFile], running: Result) -> list[Answer]: ...
+    def copy(self, files: Sequence[NodeFile], running: Result) -> list[Answer]:
+        """Copy the files, and compare them."""
 
-    def run_script(self, actions: Mapping[NodeFile, str]) -> list[Answer]: ...
+    def run_script(self, actions: Mapping[NodeFile, str]) -> list[Answer]:
+        """Run an action of the script for each file."""
 
 
 def script_arguments(actions: Mapping[NodeFile, str]) -> dict[str, list[str]]:
