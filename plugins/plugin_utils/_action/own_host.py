@@ -31,6 +31,7 @@ from .._guard.resolver import OptionError
 from .._guard.variables import Variables
 from .._records.parser import parse
 from .._roles import task_files
+from .._roles.kinds import READY_MADE, kind_of
 from .._roles.rolling import held, packages, why
 from .._roles.rolling.containers import in_words, is_container
 from .._roles.rolling.look import (
@@ -51,7 +52,6 @@ from .window import WindowAction
 _ASK_HOST = "redis_ha.sentinel.ask_host"
 _LOOK_AGAIN_S = 5.0
 _HOOKS = ("before_tasks", "maintenance_tasks", "after_tasks", "failure_tasks")
-_LISTS_BY_MAINTENANCE = {"restart": ["services"], "upgrade": ["services", "packages"]}
 
 
 class OwnHostAction(WindowAction):
@@ -81,7 +81,7 @@ class OwnHostAction(WindowAction):
 
     def _look_first(self, settings: Mapping[str, Any], look: Look) -> dict[str, Any]:
         """Return the fields of a ``Look`` that tell whether the host is as the run is to leave it."""
-        if look.maintenance in ("", *task_files.READY_MADE):
+        if look.maintenance in ("", *READY_MADE):
             return {}
         return {"digest": digest(given_to_tasks(self._own, settings["sources"]), self.start["digest"])}
 
@@ -90,7 +90,7 @@ class OwnHostAction(WindowAction):
         look, host = parse(Look, self._look_again()), self.variables["inventory_hostname"]
         if failure := failure_to_ask(look) or _lost_sight(self._planned, look):
             return failure
-        before = parse(Look, self.variables.get("__rolling_upgrade") if look.maintenance == "upgrade" else {})
+        before = parse(Look, self.variables.get("__rolling_upgrade") if look.kind.installs else {})
         old_versions = {**before.facts.installed, **self.value_of("__rolling_old_versions")}
         self.terminal.show_lines(packages.installed_line(host, old_versions, look))
         new = restarted_since(before, look)
@@ -235,7 +235,8 @@ class OwnHostAction(WindowAction):
 
     def _lists(self, maintenance: str) -> dict[str, Any]:
         """Return the services and packages of a maintenance. Raise :class:`OptionError` if a template fails."""
-        given = {name: self._own.value(f"rolling_{name}") for name in _LISTS_BY_MAINTENANCE.get(maintenance, ())}
+        needed = {"services": kind_of(maintenance).restarts, "packages": kind_of(maintenance).installs}
+        given = {name: self._own.value(f"rolling_{name}") for name, is_needed in needed.items() if is_needed}
         found: dict[str, Any] = {name: listed(value) for name, value in given.items()}
         if given.get("services") is None:
             found |= {"services": DEFAULT_SERVICES, "has_default_services": True}
@@ -256,7 +257,7 @@ class OwnHostAction(WindowAction):
         except OptionError as error:
             # The user's first tasks may gather the facts that a template needs, and an upgrade gathers one.
             if not has_before_tasks:
-                found["refusals" if maintenance == "restart" else "doubts"].append(f"{error}.")
+                found["refusals" if kind_of(maintenance).only_restarts else "doubts"].append(f"{error}.")
         return {**found, "maintenance": maintenance, "has_before_tasks": has_before_tasks}
 
     def _reload(self, *units: str) -> str:
@@ -311,7 +312,7 @@ def _read_task_files(options: Mapping[str, str], search_path: list[str]) -> dict
             # A good run does not include the failure tasks, and earlier tasks may write a missing file.
             is_sure = hook != "failure_tasks" and not (read["missing"][hook] and has_earlier_tasks)
             (refusals if is_sure else warnings).append(fault)
-        has_earlier_tasks |= options[hook] not in ("", *task_files.READY_MADE)
+        has_earlier_tasks |= options[hook] not in ("", *READY_MADE)
     file = Path(read["files"]["maintenance_tasks"])
     is_own = file.is_absolute() and os.access(file, os.R_OK) and file.is_file()
     sources = read["sources"].get("maintenance_tasks", [])

@@ -25,7 +25,7 @@ class UpgradeAction(OwnHostAction):
 
     def _look_first(self, settings: Mapping[str, Any], look: Look) -> dict[str, Any]:
         """For a real upgrade, refresh the lists, and try the packages in check mode."""
-        if look.maintenance != "upgrade":
+        if not look.kind.installs:
             return super()._look_first(settings, look)
         # The user's first tasks may add a repository, or lift a hold. Without a checksum, the list is not known yet.
         is_ready = look.has_answered and look.checksum and not (look.has_before_tasks or self.start["is_dry_run"])

@@ -14,10 +14,9 @@ from typing import Any
 
 from .._common.results import Result
 from .._common.text import inert
+from .kinds import READY_MADE
 from .task_syntax import Fault, TaskReader, is_of_the_collection
 
-READY_MADE = ("restart", "reboot", "upgrade")
-"""The kinds of maintenance that come with the role rolling."""
 _IN_ORDER = ("before_tasks", "maintenance_tasks", "stop_sentinel_tasks", "after_tasks", "failure_tasks")
 
 
@@ -42,7 +41,7 @@ def find(options: Result, role: str, search_path: Sequence[str], playbooks: Sequ
     for option in missing:
         asked = str(options[option] or "")
         if not asked or (option == "maintenance_tasks" and asked in READY_MADE):
-            files[option] = asked and f"redis_ha_maintenance_{asked}.yml"
+            files[option] = asked and READY_MADE[asked].file
             continue
         places = list(
             dict.fromkeys(os.path.abspath(os.path.join(folder, os.path.expanduser(asked))) for folder in folders)

@@ -20,6 +20,7 @@ from .._common.text import clean
 from .._records.move import Move, by_cause, cost, failure_texts, loss_warning, read_move, read_moves, shared_notes
 from .._records.parser import parse
 from .._terminal.moves import master_lines
+from .kinds import kind_of
 from .rolling import packages, servers
 from .rolling.servers import Outcome
 from .rolling.watch import lost_masters
@@ -236,7 +237,7 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
         *servers.sentences(window.servers, window.done, _nodes_in_visits(window, "restarted_elsewhere")),
         servers.unlike_builds(window.servers, window.done)
         or packages.unlike_versions(versions, (*window.done, *window.skipped))
-        if window.maintenance == "upgrade"
+        if kind_of(window.maintenance).installs
         else "",
         window.postscript,
         *(f"Note: {note.removesuffix('.')}." for note in window.notes),

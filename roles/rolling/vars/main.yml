@@ -78,10 +78,10 @@ __rolling_batch:
   edits: "{{ __rolling_plan.edits }}"
   disabled: "{{ __rolling_plan.disabled }}"
   sound: "{{ __rolling_plan.sound }}"
-# Before ansible-core 2.19, an import in that file evaluates this again without the host's variables, hence the default.
+# Before ansible-core 2.19, an import in that file evaluates this again without the host's variables, hence the first test.
 __rolling_maintenance_file: >-
-  {{ __rolling_hooks.files.maintenance_tasks if __rolling_options.maintenance_tasks | default('') in ['restart', 'reboot', 'upgrade']
-     else 'redis_ha_hook.yml' }}
+  {{ __rolling_hooks.files.maintenance_tasks
+     if __rolling_options.maintenance_tasks is defined and __rolling_hooks.files.maintenance_tasks is not abs else 'redis_ha_hook.yml' }}
 
 # The state and the results for the tasks that run after the last host.
 __rolling_seen_at_the_end:

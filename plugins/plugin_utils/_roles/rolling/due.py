@@ -13,6 +13,7 @@ from dataclasses import replace
 
 from ....module_utils._host.comparison import PENDING, UNKNOWN
 from ....module_utils._model.abridged import abridged, grouped
+from ..kinds import kind_of
 from ..pending_edits import Answer
 from .look import Look, services_to_restart
 from .state_file import Record, with_checksums
@@ -76,7 +77,8 @@ def _with_changes(
     redis.conf counts only for ``restart`` and ``reboot``, because other maintenance tasks may edit it themselves.
     """
     compared = {host: look for host, look in looks.items() if host not in kept}
-    if record.maintenance in ("restart", "reboot"):
+    kind = kind_of(record.maintenance)
+    if kind.only_restarts or kind.reboots:
         found = (
             (it.item.host, row) for it in answers for server in it.comparisons.values() for row in server.differences
         )
@@ -84,7 +86,7 @@ def _with_changes(
         changed = "its configuration"
         now = {f"{host}:/{unit}": it for host, look in looks.items() for unit, it in look.facts.definition.items()}
     else:
-        edited, changed = set(), "rolling_packages" if record.maintenance == "upgrade" else "the task file"
+        edited, changed = set(), "rolling_packages" if kind.installs else "the task file"
         now = {f"{host}:/": it.checksum for host, it in compared.items() if it.checksum}
     revised = with_checksums(replace(record, done=tuple(it for it in record.done if it not in edited)), now)
     again = {host: f"{changed} has changed" for host in record.done if host not in revised.done}

@@ -14,6 +14,7 @@ from dataclasses import dataclass, replace
 
 from ....module_utils._model.condition import Condition
 from ..._records.health import MasterView, NodeRow, SentinelRow
+from ..kinds import kind_of
 from .machines import Machines
 
 QUORUM = "quorum"
@@ -157,7 +158,7 @@ def read_groups(
     machines = Machines(hosts, named, shared or {})
     groups = [_group(name, view, machines) for name, view in masters.items()]
     groups = list(map(_without_quorum, groups)) if QUORUM in waivers else groups
-    return list(map(_for_restart, groups)) if maintenance == "restart" else groups
+    return list(map(_for_restart, groups)) if kind_of(maintenance).only_restarts else groups
 
 
 def _without_quorum(group: MasterGroup) -> MasterGroup:

@@ -17,6 +17,7 @@ from ....module_utils._host.config import source_of
 from ....module_utils._model.text_enum import TextEnum
 from ..._common.host_match import host_part
 from ..._records.parser import Message, Names
+from ..kinds import Kind, kind_of
 from .containers import Container, Process, container_of, is_container, with_shared_networks
 
 NODE_SERVICE, SENTINEL_SERVICE = DEFAULT_SERVICES = ("redis-server", "redis-sentinel")
@@ -157,14 +158,18 @@ class Look:
     msg: Message
 
     @property
+    def kind(self) -> Kind:
+        return kind_of(self.maintenance)
+
+    @property
     def restarts(self) -> Names:
         """Return ``rolling_services`` if the maintenance restarts services."""
-        return self.services if self.maintenance in ("restart", "upgrade") else ()
+        return self.services if self.kind.restarts else ()
 
     @property
     def needs_host(self) -> bool:
         """Return whether the maintenance is known to log in to the host."""
-        return self.maintenance in ("reboot", "upgrade") or bool(self.restarts)
+        return self.kind.reboots or self.kind.installs or bool(self.restarts)
 
     @functools.cached_property
     def containers(self) -> dict[Server, Container]:
@@ -250,7 +255,7 @@ def questions(look: Look, planned: Look) -> dict[str, list[str]]:
     The servers may have restarted since the look of the plan, so the host is also asked for what that has found.
     """
     units = filter(None, [*(server.unit for server in look.servers), *services_to_restart(planned)])
-    upgraded = look.servers if look.maintenance == "upgrade" else ()
+    upgraded = look.servers if look.kind.installs else ()
     owners = list(map(planned.package_of, upgraded))
     # A release before 2.0 has not noted the package of a server that is now stopped. It is named like its service.
     owners += look.restarts if any(not (it.pid or it.package) for it in upgraded) else ()
@@ -296,7 +301,7 @@ def services_now(planned: Look, look: Look) -> list[str]:
     replaced = set(look.facts.replaced).intersection(USUAL_SERVICES) - set(planned.facts.replaced)
     replaced = {name for name in replaced if not look.runs_foreign_server(name)}
     more = set(map(look.unit_of, replaced)) - set(map(look.unit_of, services))
-    return [*services, *sorted(more if look.maintenance == "upgrade" else ())]
+    return [*services, *sorted(more if look.kind.installs else ())]
 
 
 def needs_reload(look: Look, services: Iterable[str]) -> bool:
@@ -342,7 +347,7 @@ def disabled_units(look: Look) -> list[str]:
     units = [look.unit_around(server) or look.own_unit(server) for server in servers]
     units += [it.owner for it in look.containers.values()]
     usual = (look.unit_of(name) for name in USUAL_SERVICES if name in look.running)
-    disabled = set(map(look.unit_of, look.facts.disabled)) if look.maintenance == "reboot" else ()
+    disabled = set(map(look.unit_of, look.facts.disabled)) if look.kind.reboots else ()
     return [unit for unit in dict.fromkeys([*units, *usual]) if unit in disabled]
 
 

@@ -23,8 +23,8 @@ from ..._records.health import Health, MasterView, root_causes
 from ..._records.parser import Names, parse
 from ..checks import CURED_BY_A_MOVE
 from ..differences import erased_sentinel_edits, restart_lines
+from ..kinds import READY_MADE
 from ..pending_edits import Answer
-from ..task_files import READY_MADE
 from .blocked_replicas import Repair, hidden_losses, plan_repairs, read_blockers, reopen_hosts
 from .due import with_due_hosts
 from .edits import Mount, files_of, find_mounts, left_out, sentinel_files, survey, unsaved_role_warnings, with_mounts

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from ....module_utils._model.abridged import abridged, grouped
-from ..task_files import READY_MADE
+from ..kinds import READY_MADE
 from . import packages
 from .containers import in_words
 from .groups import MasterGroup
@@ -25,9 +25,7 @@ def summary(groups: Sequence[MasterGroup], hosts: Sequence[str], looks: Mapping[
     """Return the headline of a dry run: the hosts to maintain and the masters to move; empty if no host is left."""
     masters = sorted(group.name for group in groups if group.master_on(hosts))
     work = grouped((host, _work(looks[host])) for host in hosts if host in looks)
-    looks_first = any(
-        it.maintenance == "upgrade" and not (it.has_before_tasks or it.has_asked_packages) for it in looks.values()
-    )
+    looks_first = any(it.kind.installs and not (it.has_before_tasks or it.has_asked_packages) for it in looks.values())
     sentences = [
         f"A real run would maintain these hosts in turn: {abridged(hosts)}.",
         *(
@@ -75,7 +73,7 @@ def _work(look: Look) -> tuple[str, ...]:
     dependents = dict.fromkeys(name for names in owned for name in names if name not in services)
     parts = (
         f"runs the tasks in {look.maintenance}" if look.maintenance not in ("", *READY_MADE) else "",
-        "reboots the host" if look.maintenance == "reboot" else "",
+        "reboots the host" if look.kind.reboots else "",
         packages.planned(look),
         "reloads systemd" if needs_reload(look, services) else "",
         f"restarts {', '.join(map(in_words, services))}" if services else "",

@@ -15,7 +15,7 @@ from ....module_utils._model.abridged import abridged
 from ..._common.host_match import host_part
 from ..._common.text import clean
 from ..._records.health import MasterView
-from ..task_files import READY_MADE
+from ..kinds import READY_MADE
 from .containers import in_words
 from .groups import MasterGroup, Node, Sentinel
 from .look import (
@@ -128,11 +128,11 @@ def _lacks(look: Look) -> Iterator[Finding]:
         yield Finding(
             f"{look.maintenance} runs as {look.facts.user}, and normally needs root. Check ansible_become and ansible_become_user."
         )
-    if look.maintenance in ("restart", "upgrade"):
+    if look.kind.restarts:
         yield from _service_findings(look)
-    if look.maintenance == "upgrade":
+    if look.kind.installs:
         yield from _package_findings(look)
-    if look.maintenance == "reboot":
+    if look.kind.reboots:
         yield from _reboot_findings(look)
 
 
@@ -209,7 +209,7 @@ def _service_findings(look: Look) -> Iterator[Finding]:
     # The warning about a package covers the service of its name.
     packages = [*look.facts.no_package, *look.facts.unlisted]
     if missing := [name for name in missing_services(look, services) if name not in packages]:
-        unless = " unless the upgrade installs it" * (look.maintenance == "upgrade")
+        unless = " unless the upgrade installs it" if look.kind.installs else ""
         is_sure = not (unless or look.has_before_tasks)
         yield Finding(
             f"there is no service {' or '.join(map(in_words, missing))} to restart{unless}. {remedy}", is_sure
