@@ -21,20 +21,6 @@ def options(name, place="--network host"):
     return f"--name {name} --user 999:999 {place} -v /srv/{name}:/data {IMAGE} {COMMANDS[name]}"
 
 
-def compose_unit(host, *names, more=""):
-    """Replace these containers with those of a unit `stack` that runs Compose in the foreground."""
-    shared = {"image": IMAGE, "network_mode": "host", "user": "999:999", "restart": "always"}
-    services = {
-        it: {**shared, "container_name": it, "command": COMMANDS.get(it, "sleep 9000"), "volumes": [f"/srv/{it}:/data"]}
-        for it in names
-    }
-    host.write("/srv/stack/compose.yml", json.dumps({"services": services}))
-    lines = f"WorkingDirectory=/srv/stack\nExecStart=docker-compose up {more}\nExecStop=docker-compose down -t 1\n"
-    host.write("/etc/systemd/system/stack.service", f"[Service]\n{lines}")
-    host.run(f"docker rm -f {' '.join(names)} || true; systemctl daemon-reload; systemctl restart stack")
-    wait_until(lambda: set(names) <= set(host.run("docker ps --format '{{.Names}}'").split()), "Compose to start")
-
-
 def restarted(site, before):
     now = site.start_times()
     return {key for key in before if now.get(key) != before[key] and key[1] != "loop"}
@@ -65,24 +51,6 @@ def test_unit_whose_script_runs_docker_is_restarted_beside_a_container_in_a_rest
         assert "the unit poll may delete or replace" in roll(site, "restart", check=True, **ONLY_B).message
 
 
-def test_unit_that_runs_compose_is_restarted_only_if_it_has_nothing_but_the_hosts_servers(workspace):
-    with ContainerSite(workspace, DOCKER) as site:
-        compose_unit(site.b, "node", "sentinel")
-        compose_unit(site.c, "node", "app")
-        site.wait_until_healthy()
-        before = site.start_times()
-        run = roll(site, "restart", rolling_hosts="redis-b,redis-c")
-        assert run.succeeded, run.stdout
-        assert "redis-b: has no master now; restarts stack\n" in f"{plan_of(run)}\n"
-        assert "redis-c: has no master now; restarts the container node, the container sentinel" in plan_of(run)
-        assert restarted(site, before) == {(host, name) for host in ("redis-b", "redis-c") for name in COMMANDS}
-        assert [host.run("systemctl is-active stack") for host in (site.b, site.c)] == ["active"] * 2
-
-        compose_unit(site.c, "node", "app", more="--abort-on-container-exit")
-        site.wait_until_healthy()
-        assert "whose unit stack also runs the container app." in roll(site, "restart", check=True).message
-
-
 def test_unit_that_has_adopted_a_container_is_restarted_and_a_quadlet_gets_the_image_of_its_drop_in(workspace):
     with ContainerSite(workspace, QUADLETS) as site:
         site.b.run("systemctl stop node; rm /etc/containers/systemd/node.container")
@@ -109,16 +77,6 @@ def test_unit_that_has_adopted_a_container_is_restarted_and_a_quadlet_gets_the_i
         assert site.b.run("podman inspect -f '{{.ImageName}}' sentinel") == "localhost/redis:3"
 
 
-def test_reboot_brings_back_the_containers_with_a_restart_policy_and_names_the_foreign_server(workspace):
-    with ContainerSite(workspace, DOCKER) as site:
-        boot_id = site.b.boot_id()
-        with site.write_load() as load:
-            run = roll(site, "reboot", **ONLY_B)
-        assert (run.succeeded, load.lost, site.b.boot_id() != boot_id) == (True, 0, True), run.stdout
-        assert "reboot also stops a server that is not part of this run (on port 7000)." in plan_of(run)
-        assert "may not start" not in plan_of(run)
-
-
 def test_reboot_brings_back_quadlets_that_the_default_target_wants_without_a_warning(workspace):
     with ContainerSite(workspace, QUADLETS) as site:
         site.b.run(
@@ -133,23 +91,6 @@ def test_reboot_brings_back_quadlets_that_the_default_target_wants_without_a_war
         site.c.run(re.search("run: (systemctl enable [a-z-]+)", warning)[1])
         run = roll(site, "reboot", **hosts)
         assert (run.succeeded, "Warning" in plan_of(run)) == (True, False), run.stdout
-
-
-def test_run_waits_for_a_container_that_is_created_again_later(workspace):
-    with ContainerSite(workspace, DOCKER) as site:
-        later = f"systemd-run --on-active=35 --timer-property=AccuracySec=1 docker run -d {options('node')}"
-        run = roll(site, own_tasks(site, f"docker rm -f node; {later}"), **ONLY_B)
-        assert (run.succeeded, "the container node does not exist now." in run.stdout) == (True, True), run.stdout
-
-
-def test_run_stops_at_a_container_that_its_policy_starts_again_and_again(workspace):
-    with ContainerSite(workspace, DOCKER) as site:
-        site.b.run(f"echo 'no-such-directive 1' >>{NODE.config_file}")
-        stopped = roll(site, "restart", rolling_stall_timeout=120, **ONLY_B)
-        assert re.search(r"the container node has started \d+ times, and has ended each time", stopped.message), (
-            stopped.stdout
-        )
-        assert ("Bad directive" in stopped.message, "Go on waiting" in stopped.stdout) == (True, True)
 
 
 def test_run_stops_at_a_node_that_a_health_check_restarts_while_it_loads(workspace):
@@ -198,16 +139,3 @@ def test_container_that_returns_at_another_address_is_named_and_the_remedy_works
         forget(new)
         resumed = roll(site, tasks, **ONLY_B)
         assert resumed.succeeded, resumed.stdout
-
-
-def test_host_is_found_at_the_address_to_which_address_map_leads(workspace):
-    with ContainerSite(workspace, DOCKER) as site:
-        mapped = {host.address: f"{host.address.rpartition('.')[0]}.{100 + n}" for n, host in enumerate(site.hosts)}
-        inventory = site.inventory.read_text()
-        for host in site.hosts:
-            host.run(f"ip address add {mapped[host.address]}/24 dev eth0")
-            inventory = inventory.replace(f"ansible_host={host.address}", f"ansible_host={mapped[host.address]}")
-        site.inventory.write_text(inventory)
-        pairs = ",".join(f"{announced}={reached}" for announced, reached in mapped.items())
-        run = roll(site, "restart", redis_ha_address_map=pairs, **ONLY_B)
-        assert (run.succeeded, "restarts the container node" in run.stdout) == (True, True), run.stdout

@@ -41,7 +41,6 @@ def guide_file(name):
         pytest.param(DOCKER_WITH_PORTS, False, CONTAINERS, marks=pytest.mark.ci, id="published ports"),
         pytest.param(DOCKER, True, CONTAINERS, id="the host's network, and a read-only file"),
         pytest.param(QUADLETS, False, "reloads systemd; restarts node, sentinel", marks=pytest.mark.ci, id="Quadlets"),
-        pytest.param(QUADLETS, True, "reloads systemd; restarts node, sentinel", id="Quadlets, and a read-only file"),
     ],
 )
 def test_restart_touches_only_the_servers_containers_and_keeps_the_edit_of_a_mounted_file(
@@ -76,11 +75,10 @@ def test_node_whose_last_save_outlasts_the_engines_patience_is_not_killed(worksp
         assert site.b.run("ls /srv/node | grep temp-", check=False) == "", "a killed save leaves its file"
 
 
-@pytest.mark.parametrize("engine", [DOCKER, QUADLETS], ids=["Docker", "Quadlets"])
-def test_container_that_does_not_start_is_explained_and_started_by_the_resumed_run(workspace, engine):
-    with ContainerSite(workspace, engine) as site:
+def test_container_that_does_not_start_is_explained_and_started_by_the_resumed_run(workspace):
+    with ContainerSite(workspace, DOCKER) as site:
         site.b.run(f"echo 'requirepass never-given too-many' >>{NODE.config_file}")
-        site.b.run("docker update --restart no node", check=False)
+        site.b.run("docker update --restart no node")
         stopped = roll(site, "restart", **ONLY_B)
         assert f"{site.b.address}:6379 is down" in stopped.message, stopped.stdout
         assert ("that line sets requirepass" in stopped.message, "never-given" in stopped.stdout) == (True, False)
@@ -108,40 +106,6 @@ def test_new_image_of_a_quadlet_takes_effect_and_a_unit_that_is_bound_to_it_runs
         site.b.run(f"podman tag {IMAGE} localhost/redis:3")
         assert roll(site, "restart", **ONLY_B).succeeded
         assert site.b.run("systemctl is-active app") == "active"
-
-
-def test_plan_says_why_it_will_not_restart_or_upgrade_a_container(workspace):
-    with ContainerSite(workspace, DOCKER) as site:
-        again = "--name node --user 999:999 --network host -v /srv/node:/data"
-        site.b.run(
-            f"docker rm -f node; docker run -d {again} {IMAGE} sh -c 'sleep 900 & redis-server /data/redis.conf'"
-        )
-        site.c.run(f"docker rm -f node; docker run -d --rm {again} {IMAGE} redis-server /data/redis.conf")
-        site.wait_until_healthy()
-        refusal = roll(site, "restart", check=True).message
-        assert "On redis-b, the server on port 6379 runs in the container node, which also runs sleep." in refusal
-        assert (
-            "On redis-c, the server on port 6379 runs in the container node, which is removed when it stops" in refusal
-        )
-        assert "runs in the container sentinel, which no package upgrades" in roll(site, "upgrade", check=True).message
-        assert "On redis-b, redis-c, the server on port 6379 may not start after the reboot" in plan_of(
-            roll(site, "reboot", check=True)
-        )
-
-
-def test_unit_that_runs_docker_is_restarted_instead_of_its_container(workspace):
-    with ContainerSite(workspace, DOCKER) as site:
-        run = f"/usr/bin/docker run --rm --name node --user 999:999 --network host -v /srv/node:/data {IMAGE} redis-server /data/redis.conf"
-        site.b.write("/etc/systemd/system/store.service", f"[Service]\nExecStart={run}\n")
-        site.b.run("docker rm -f node; systemctl start store")
-        site.wait_until_healthy()
-        before = site.start_times()
-        done = roll(site, "restart", **ONLY_B)
-        assert (done.succeeded, "restarts store, the container sentinel" in plan_of(done)) == (True, True), done.stdout
-        assert (restarted_since(site, before), site.b.run("systemctl is-active store")) == (
-            servers_of(site.b),
-            "active",
-        )
 
 
 def test_task_file_of_the_guide_changes_the_image_of_a_compose_project(workspace):

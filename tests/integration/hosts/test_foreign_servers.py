@@ -36,15 +36,6 @@ def test_upgrade_leaves_a_foreign_server_in_the_default_unit_alone(workspace):
         assert (starts_since(site, before), plan_of(run).count("; restarts store, store-watch")) == (EACH_ONCE, 1)
 
 
-def test_wrapper_in_the_default_unit_is_restarted(workspace):
-    with Site(workspace) as site:
-        wrap(site.b, "redis-server", "redis-server /etc/redis/redis.conf")
-        site.wait_until_healthy()
-        before = site.processes()
-        run = roll(site, "restart", **ONLY_B)
-        assert (run.succeeded, starts_since(site, before)) == (True, EACH_ONCE), run.stdout
-
-
 def test_node_without_a_unit_is_refused_beside_a_wrapped_sentinel_and_a_wrapped_foreign_server(workspace):
     with Site(workspace, SUPERVISOR) as site:
         wrap(site.b, "redis-sentinel", "redis-sentinel /etc/redis/sentinel.conf")

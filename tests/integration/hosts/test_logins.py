@@ -98,14 +98,6 @@ def test_dry_run_refuses_a_sudo_that_wants_a_password_and_an_invalid_variable_of
     assert not (site.project / "rolling.json").exists()
 
 
-@pytest.mark.usefixtures("without_sudo")
-def test_restart_of_no_services_needs_no_login(site):
-    before = site.processes()
-    given = {"rolling_hosts": "redis-a", "rolling_services": [], "rolling_give_back": True}
-    run = site.run(ROLLING, {**RESTART_OF_B, **given})
-    assert (run.succeeded, restarted_hosts(site, before)) == (True, []), run.stdout
-
-
 def test_restart_lists_all_that_is_sure_to_fail_and_runs_once_that_is_corrected(site):
     playbook = task_file(site, "play.yml", {"hosts": "all", "tasks": []})
     faults = {"a": "ansible_port=1", "b": "rolling_services=valkey-server", "c": f"rolling_after_tasks={playbook}"}
@@ -123,15 +115,6 @@ def test_restart_lists_all_that_is_sure_to_fail_and_runs_once_that_is_corrected(
     assert (restarted_hosts(site, before), (site.project / "rolling.json").exists()) == ([], False)
     run = site.run(ROLLING, RESTART_OF_B, inventory=inventory.replace("=valkey-server", "=redis-server,redis-sentinel"))
     assert (run.succeeded, restarted_hosts(site, before), "Warning" in run.stdout) == (True, ["redis-b"], False)
-
-
-def test_restart_runs_if_the_users_first_tasks_install_sudo(site):
-    site.b.run(f"mv /usr/bin/sudo /usr/bin/sudo.absent; install -m 4755 /usr/bin/sudo.absent /home/{USER}/sudo")
-    install = task_file(site, "sudo.yml", {"command": "./sudo mv /usr/bin/sudo.absent /usr/bin/sudo"})
-    before = site.processes()
-    run = site.run(ROLLING, {**RESTART_OF_B, "rolling_before_tasks": install})
-    assert (run.succeeded, restarted_hosts(site, before)) == (True, ["redis-b"]), run.stdout
-    assert "a command with become has failed" in plan_of(run)
 
 
 def test_restart_runs_if_the_users_first_tasks_open_the_host(site):

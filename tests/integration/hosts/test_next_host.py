@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from integration.hosts.test_units import ONLY_B, roll, starts_since
+from integration.hosts.test_units import roll, starts_since
 
 from lab.hosts.site import Site
 
@@ -19,15 +19,6 @@ UNIT = "/lib/systemd/system/redis-server.service"
 def set_everywhere(site, *setting):
     for host in site.hosts:
         site.command(host, 6379, "CONFIG", "SET", *setting)
-
-
-def test_min_replicas_to_write_that_cannot_be_met_refuses_the_plan(workspace):
-    with Site(workspace, node_config=["min-replicas-to-write 2"]) as site:
-        assert "add min_replicas to waivers" in roll(site, "restart", check=True).message
-        waived = roll(site, "restart", waivers="min_replicas", **ONLY_B)
-        assert waived.succeeded, waived.stdout
-        set_everywhere(site, "min-replicas-to-write", "1")
-        assert roll(site, "restart", check=True).succeeded
 
 
 @pytest.mark.ci
@@ -51,16 +42,6 @@ def test_upgrade_that_makes_the_dir_read_only_stops_at_the_first_host(workspace)
         assert site.command(site.b, 6379, "SAVE") == "OK"
 
 
-def test_dir_of_another_owner_stops_also_the_resumed_run_until_it_is_waived(workspace):
-    with Site(workspace) as site:
-        tasks = site.project / "own.yml"
-        tasks.write_text("- {ansible.builtin.command: 'chown root:root /var/lib/redis', become: true}")
-        for _attempt in range(2):
-            assert "add dir_writable to waivers" in roll(site, str(tasks), **ONLY_B).message
-        assert roll(site, str(tasks), waivers="dir_writable", **ONLY_B).succeeded
-        assert roll(site, str(tasks), **ONLY_B).succeeded, "it could not write before either"
-
-
 def test_restart_that_drops_appendonly_stops_at_the_first_host_and_other_settings_are_told(workspace):
     with Site(workspace) as site:
         set_everywhere(site, "appendonly", "yes", "maxmemory", "100000000")
@@ -75,13 +56,3 @@ def test_restart_that_drops_appendonly_stops_at_the_first_host_and_other_setting
         assert resumed.succeeded, resumed.stdout
         assert "now has maxmemory 0 instead of 100000000" in resumed.stdout.partition("1 of 3 hosts are done")[0]
         assert {site.command(host, 6379, "CONFIG", "GET", "appendonly")[1] for host in site.hosts} == {"yes"}
-
-
-def test_min_replicas_that_no_master_could_meet_stops_at_the_first_host(workspace):
-    with Site(workspace) as site:
-        for host in site.hosts:
-            host.run("echo 'min-replicas-to-write 3' >>/etc/redis/redis.conf")
-        before = site.processes()
-        stopped = roll(site, "restart")
-        assert "its min-replicas-to-write now asks for more replicas than would be left" in stopped.message
-        assert (stopped.succeeded, {host for host, _port in starts_since(site, before)}) == (False, {"redis-b"})

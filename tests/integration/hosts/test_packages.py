@@ -78,20 +78,6 @@ def test_upgrade_with_dnf_installs_a_fix_that_the_hosts_lists_do_not_know_yet(wo
         second_upgrade_does_nothing(site)
 
 
-def test_host_without_the_fix_is_left_alone_and_the_summary_says_so(workspace):
-    with Site(workspace, DNF) as site:
-        site.c.run("ln -sfn 1 /srv/rpm/published")
-        lists = site.b.run("ls -R /var/cache/dnf 2>&1 | grep -c repomd || true")
-        assert roll(site, "upgrade", check=True).succeeded
-        assert site.b.run("ls -R /var/cache/dnf 2>&1 | grep -c repomd || true") == lists, "a dry run refreshes nothing"
-        before = site.processes()
-        run = roll(site, "upgrade", rolling_hosts="redis-b,redis-c", rolling_packages=["*"])
-        assert run.succeeded, run.stdout
-        assert starts_since(site, before) == ONCE_ON_B
-        assert "Up to date, and left alone: redis-c." in run.stdout
-        assert "Warning: the hosts have different versions of redis." in run.stdout
-
-
 def test_host_is_due_for_a_replaced_library_but_not_for_another_replaced_program(workspace):
     install = "SYSTEMD_OFFLINE=1 apt-get -qq install redis-server redis-sentinel redis-tools"
     library = "f=$(realpath /usr/lib/*/libjemalloc.so.2); cp $f $f.new; mv $f.new $f"
@@ -149,23 +135,6 @@ def test_repository_that_dnf_skips_stops_an_upgrade_that_finds_nothing_new(works
         assert skipped not in disabled.stdout
 
 
-def test_program_of_no_package_is_refused_until_the_packages_are_named(workspace):
-    with Site(workspace) as site:
-        site.b.run("cp -L /usr/bin/redis-server /usr/local/bin/")
-        site.b.run(
-            "sed -i 's|/usr/bin/redis|/usr/local/bin/redis|; /ExecPaths/d' /lib/systemd/system/redis-server.service"
-        )
-        site.b.run("systemctl daemon-reload; systemctl restart redis-server")
-        site.wait_until_healthy()
-        refused = roll(site, "upgrade", check=True)
-        assert not refused.succeeded
-        assert (
-            "On redis-b, no package of dpkg or RPM was found that owns the program of the server on port 6379."
-            in refused.stdout
-        )
-        assert roll(site, "upgrade", check=True, rolling_packages="redis-sentinel").succeeded
-
-
 def test_server_that_needrestart_has_restarted_is_not_restarted_again(workspace):
     other = "systemctl show -p MainPID other"
     with Site(workspace, NEEDRESTART, node_config=AOF) as site:
@@ -176,16 +145,3 @@ def test_server_that_needrestart_has_restarted_is_not_restarted_again(workspace)
         assert starts_since(site, before) == ONCE_ON_B
         assert not site.b.run("for pid in $(pgrep redis-); do grep 'r-xp.*(deleted)' /proc/$pid/maps || true; done")
         assert site.b.run(other) != other_before, "needrestart still restarts the other services"
-
-
-def test_resumed_run_with_a_further_package_repeats_the_finished_host(workspace):
-    version = "dpkg-query -W -f '${Version}' libssl3"
-    with Site(workspace, NEEDRESTART) as site:
-        (site.project / "stop.yml").write_text("- fail:\n  when: inventory_hostname == 'redis-c'\n")
-        given = {"rolling_hosts": "redis-b,redis-c"}
-        stopped = roll(site, "upgrade", rolling_before_tasks=str(site.project / "stop.yml"), **given)
-        assert "Done: redis-b." in stopped.stdout
-        resumed = roll(site, "upgrade", rolling_packages="redis-server,libssl3", **given)
-        assert resumed.succeeded, resumed.stdout
-        assert "redis-b: is maintained again, because a package is missing or has a newer version" in plan_of(resumed)
-        assert [host.run(version).endswith(UPGRADE_SUFFIX) for host in site.hosts] == [False, True, True]

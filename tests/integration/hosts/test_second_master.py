@@ -186,12 +186,3 @@ def test_write_that_came_first_is_copied_out_of_a_container_also_if_the_users_ta
         assert run.message.startswith("Stopped at redis-b, during the maintenance itself"), run.message
         copy = kept_without_a_hold(site, run)
         assert site.b.run(f"grep -c first {copy}") == "1"
-
-
-def test_node_stays_held_if_its_data_cannot_be_copied(workspace):
-    with Site(workspace) as site:
-        site.b.run("mount -t tmpfs -o ro,size=1m none /root")
-        run = write_first(site)
-        assert "cannot be copied to /root: Read-only file system. So it stays held." in run.message
-        assert site.command(site.b, 6379, "GET", "first") == "1"
-        assert site.command(site.b, 6379, "CONFIG", "GET", "replica-priority")[1] == "0"

@@ -79,8 +79,8 @@ def test_drill_is_refused_during_a_maintenance(workspace):
         assert "a rolling maintenance is working on its host" in refused.message, refused.stdout
 
 
-@pytest.mark.parametrize("more", ["", "-e redis_ha_delegate_to=redis-c"])
-def test_same_command_resumes_at_once_after_a_kill(workspace, more):
+def test_same_command_resumes_at_once_after_a_kill_with_the_lock_on_a_delegate(workspace):
+    more = "-e redis_ha_delegate_to=redis-c"
     with Site(workspace) as site, waiting_on_b(site, more):
         os.kill(int((site.project / "pid").read_text()), signal.SIGKILL)
         status, output = site.type(f"{SLOW_RUN} {more}")

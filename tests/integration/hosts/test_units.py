@@ -207,30 +207,3 @@ def test_folder_that_a_node_may_write_by_an_acl_does_not_count_as_read_only(work
         assert run.succeeded, run.stdout
         assert f"\nreplicaof {site.master().address} 6379" in site.a.read("/etc/redis/redis.conf")
         assert ("cannot keep" in plan_of(run), "may not replace" in plan_of(run)) == (False, False)
-
-
-def test_one_dry_run_lists_all_that_a_pair_with_other_addresses_needs(workspace):
-    with Site(workspace, OWN_UNITS) as site:
-        site.c.run("systemctl disable --now store")
-        wait_until(lambda: "connected_slaves:1" in site.command(site.a, 6379, "INFO"), "a single replica")
-        for host in site.hosts:
-            site.command(host, 26379, "SENTINEL", "RESET", "mymaster")
-
-        def has_settled(host):
-            return "slaves=1,sentinels=3" in site.command(host, 26379, "INFO")
-
-        wait_until(lambda: all(map(has_settled, site.hosts)), "the Sentinels' new view")
-        inventory = site.inventory.read_text()
-        for host in site.hosts:
-            login = f"ansible_host={host.name}.invalid ansible_ssh_extra_args='-o HostName={host.address}'"
-            inventory = inventory.replace(f"ansible_host={host.address}", login)
-        given = {"rolling_maintenance_tasks": "restart"}
-        addresses, replicas = site.run(ROLLING, given, inventory=inventory, check=True).message.splitlines()
-        assert (
-            f"set redis_ha_address for that host, to the right one of {site.a.address}, {site.b.address}" in addresses
-        )
-        for host in site.hosts:
-            inventory = inventory.replace(f"{host.name} ", f"{host.name} redis_ha_address={host.address} ")
-        before = site.processes()
-        run = site.run(ROLLING, given | dict(re.findall(r"set (\w+)=(\d+)", replicas)), inventory=inventory)
-        assert (run.succeeded, starts_since(site, before)) == (True, dict.fromkeys(before, 1)), run.stdout

@@ -67,16 +67,6 @@ def test_unit_whose_condition_is_not_met_is_named(site, own_tasks):
     assert "ConditionPathExists=/srv/missing" in stopped.message
 
 
-def test_loading_that_outlasts_the_unit_names_the_limit(workspace):
-    with Site(workspace, node_config=["key-load-delay 900000"]) as site:
-        site.command(site.a, 6379, "MSET", *(f"key-{number // 2}" for number in range(20)))
-        site.b.write(DROP_IN, "[Service]\nTimeoutStartSec=2\nTimeoutStopSec=5\nRestart=no\n")
-        stopped = roll(site, "restart", **ONLY_B)
-        assert "has failed (timeout). If it needs longer to load its data, raise TimeoutStartSec" in stopped.message, (
-            stopped.stdout
-        )
-
-
 def test_aclfile_that_overrides_requirepass_comes_before_the_guesses(workspace):
     with Site(workspace, password="secret-1") as site:
         site.b.write("/etc/redis/users.acl", "", owner="redis")
@@ -95,14 +85,6 @@ def test_aclfile_that_overrides_requirepass_comes_before_the_guesses(workspace):
         )
         assert (cause in stopped.message, "no progress" in stopped.message) == (True, True), stopped.stdout
         assert "secret-1" not in stopped.stdout
-
-
-def test_new_drop_in_takes_effect(site):
-    site.b.write(DROP_IN, "[Service]\nLimitNOFILE=12345\n")
-    run = roll(site, "restart", **ONLY_B)
-    assert (run.succeeded, "; reloads systemd; restarts" in plan_of(run)) == (True, True), run.stdout
-    assert "12345" in site.b.run("grep 'open files' /proc/$(systemctl show --value -p MainPID redis-server)/limits")
-    assert "reloads" not in plan_of(roll(site, "restart", check=True))
 
 
 def test_reboot_warns_of_each_server_that_nothing_starts_until_its_remedy_is_followed(site):

@@ -126,6 +126,11 @@ def test_units_and_packages_of_debian():
     assert sorted(it.ports for it in facts.process) == [("26379",), ("6379",), ("7000",)]
 
 
+def test_program_that_dpkg_does_not_know_has_no_package():
+    facts = ask("debian", "packages", "dpkg-query -S", (1, "", "dpkg-query: no path found"))
+    assert ({it.package for it in facts.process}, facts.own_package, facts.unanswered) == ({""}, (), ())
+
+
 def test_packages_of_rpm():
     facts = ask("dnf", "packages")
     assert (facts.own_package, facts.no_package) == (("redis",), ("nope",))

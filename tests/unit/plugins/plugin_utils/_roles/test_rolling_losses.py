@@ -181,6 +181,7 @@ def test_stops_if_a_node_may_no_longer_write_its_files(before, after, waivers, s
     steps = ("check", "drain", "prove", "check_folders")
     done = visit(seen(), seen(), planned(before), steps=steps, waivers=waivers, on_hosts={"look": looked})
     assert (said in done.stopped["msg"], bool(done.stopped["msg"])) == (True, bool(said))
+    assert ("add dir_writable to waivers" in done.stopped["msg"]) == said.startswith("the dir")
 
 
 @pytest.mark.parametrize(("done", "is_told"), [([], True), (["redis-3"], False)])

@@ -308,6 +308,7 @@ def test_one_dry_run_lists_the_obstacles_of_the_deployment_and_of_the_hosts() ->
 def test_inventory_of_other_addresses_hides_no_obstacle(hosts: dict[str, list[str]]) -> None:
     address, replicas = obstacles({"shop": master(6379, (1, 2))}, hosts=hosts)
     assert ("redis_ha_address" in address, "192.0.2.2" in address) == (True, True)
+    assert ("to the right one of 192.0.2.1, 192.0.2.2" in address) == (hosts == ELSEWHERE)
     assert "set rolling_min_replicas=0." in replicas
 
 
