@@ -47,6 +47,7 @@
     awx_setup_job_templates:
       - {name: Sentinel status, playbook: status.yml, survey: status, check: false}
       - {name: Sentinel precheck, playbook: precheck.yml, survey: precheck, check: false}
+      - {name: Sentinel postcheck, playbook: postcheck.yml, survey: postcheck, check: false}
       - {name: Sentinel failover, playbook: failover.yml, survey: failover, check: true}
       - {name: Sentinel history, playbook: history.yml, survey: history, check: false}
       - {name: Sentinel drain, playbook: drain.yml, survey: drain, check: true}

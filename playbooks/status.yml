@@ -74,8 +74,7 @@
             group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
           delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
           register: __status_found
-          # With fail_on the last task fails instead, when the result is exported.
-          failed_when: __status_found.masters is not defined
+          failed_when: false # The last task fails instead, when the result is exported.
       # A notification needs the cause also if no Sentinel answers.
       always:
         - name: Export the result
@@ -87,7 +86,8 @@
             __status_of_each: "{{ ansible_play_hosts_all | map('extract', hostvars) | map(attribute='__status_found', default={}) }}"
           run_once: true
 
-    - name: Fail if the status reaches fail_on
-      ansible.builtin.fail:
-        msg: "{{ __status_found.msg }}"
-      when: __status_found.error is defined
+    - name: Fail if there is no status, or it reaches fail_on
+      redis_ha.sentinel.say:
+        failure: "{{ __status_found.msg | default('no message was returned', true) }}"
+        error: "{{ __status_found.error | default(omit) }}"
+      when: __status_found.error is defined or __status_found.masters is not defined

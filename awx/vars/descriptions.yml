@@ -6,6 +6,7 @@
 awx_setup_descriptions:
   Sentinel status: Launch it first when something looks wrong, or on a schedule. It shows every master and its health, and changes nothing.
   Sentinel precheck: Launch it some time before a maintenance window. It says whether the master could be moved, and changes nothing.
+  Sentinel postcheck: Launch it after work on a host. It waits until all replicas are in sync, checks the deployment, and changes nothing.
   Sentinel failover: Launch it to move one healthy master now, without an approval. The job type Check only shows the plan.
   Sentinel history: Launch it to see the earlier moves that a history file has recorded.
   Sentinel drain: Launch it before you take a host down. It moves every master off that host.

@@ -19,7 +19,7 @@ __awx_setup_roles:
     role: read
     job_templates: "{{ __awx_setup_templates_of_nodes }}"
 
-__awx_setup_harmless: [status.yml, precheck.yml]
+__awx_setup_harmless: [status.yml, precheck.yml, postcheck.yml]
 __awx_setup_templates_of_nodes: >-
   {{ __awx_setup_workflows | map(attribute='nodes') | flatten | map(attribute='unified_job_template')
      | selectattr('type', 'eq', 'job_template') | map(attribute='name') | unique | list }}

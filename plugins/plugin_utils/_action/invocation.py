@@ -183,7 +183,7 @@ class InvocationReader:
                 **dict(_non_secret_connection_options({**exported, **self.connection, **resolved}, overridden)),
                 **options,
                 **placement,
-                **(references if changes_host else {}),
+                **{name: it for name, it in references.items() if changes_host and not self._localhost_has(name)},
             },
             withheld=(*run.withheld, *(name for name in secrets if name not in references)),
             hooks=tuple(
@@ -269,6 +269,11 @@ class InvocationReader:
             for variable in (name, f"redis_ha_{name}")
             if self.connection.get(name) and self._host_var_equals(host, variable, self.connection[name])
         }
+
+    def _localhost_has(self, option: str) -> bool:
+        """Return whether a playbook finds this run's value of the option by itself, as in ``group_vars/all``."""
+        names = [name for name in (option, f"redis_ha_{option}") if name in self._host_vars("localhost")]
+        return bool(names) and all(self._host_var_equals("localhost", it, self.connection[option]) for it in names)
 
     def _host_var_equals(self, host: str, variable: str, value: Any) -> bool:
         host_vars = self._host_vars(host)

@@ -124,6 +124,7 @@ PLAYBOOKS = {
     "status": Playbook(only_looks=True, own={"fail_on": "never"}),
     "history": Playbook(("failover",), only_looks=True),
     "precheck": Playbook(("precheck",), only_looks=True),
+    "postcheck": Playbook(("postcheck",), only_looks=True),
     "failover": Playbook(("failover",)),
     "drain": Playbook(("drain",)),
     "drill": Playbook(("drill",)),

@@ -31,7 +31,7 @@ from .selection import OFFLINE_PLAYBOOKS, SELECTION, SelectedHost, select
 from .variables import Variables, evaluate
 
 SENTINELS = ("sentinels", "redis_ha_sentinels")
-SINGLE_MASTER_PLAYBOOKS = ("status", "precheck", "failover", "drill", "recover")
+SINGLE_MASTER_PLAYBOOKS = ("status", "precheck", "postcheck", "failover", "drill", "recover")
 """The playbooks that use a ``master_name`` set in the inventory."""
 
 

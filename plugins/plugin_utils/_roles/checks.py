@@ -68,9 +68,11 @@ def precheck(result: Result, options: Result, before_a_move: bool = False, is_ve
 
 
 def _ready_line(found: Result) -> str:
-    waived = found["waived"]
-    caveat = f", apart from the waived check{'s' * (len(waived) > 1)} {', '.join(waived)}" if waived else ""
-    return f"{found['master_name']} is ready for a switchover{caveat}."
+    return f"{found['master_name']} is ready for a switchover{_apart_from(found['waived'])}."
+
+
+def _apart_from(waived: Sequence[str]) -> str:
+    return f", apart from the waived check{'s' * (len(waived) > 1)} {', '.join(waived)}" if waived else ""
 
 
 def precheck_artifacts(health: Health, options: Result) -> dict[str, Any]:
@@ -98,11 +100,12 @@ def precheck_artifacts(health: Health, options: Result) -> dict[str, Any]:
 
 
 def postcheck(
-    health: Result, options: Result, wait: Result, marker: Result, is_verbose: bool = False
+    health: Result, options: Result, wait: Result, marker: Result, is_verbose: bool = False, is_last: bool = False
 ) -> dict[str, Any]:
     """Evaluate the post-check. Return terminal ``lines`` and a ``failure`` message, which is empty on a pass.
 
-    The wait for replicas (``wait``) and the test write (``marker``) count as checks, and can be waived.
+    The wait for replicas (``wait``) and the test write (``marker``) count as checks, and can be waived. If the
+    post-check ``is_last`` in its run, the lines end with its verdict.
     """
     if "checks" not in health:
         return {"lines": [], "failure": f"The post-check gave no result: {health.get('msg') or NOT_KNOWN_WHY}"}
@@ -112,7 +115,10 @@ def postcheck(
     checks = [*waited, *_marker_checks(unless_skipped(marker)), *health["checks"]]
     # The waivers are shared with the pre-check, so one for a check that does not run here may well have been needed.
     waivers = [name for name in options["waivers"] if any(check["name"] == name for check in checks)]
-    return _verdict(checks, waivers, f"{options['master_name']} failed the post-check", is_verbose)
+    verdict = _verdict(checks, waivers, f"{options['master_name']} failed the post-check", is_verbose)
+    waived = [check["name"] for check in checks if is_waived(check["name"], check["status"], waivers)]
+    passed = f"{options['master_name']} has passed the post-check{_apart_from(list(dict.fromkeys(waived)))}."
+    return {**verdict, "lines": [*verdict["lines"], passed]} if is_last and not verdict["failure"] else verdict
 
 
 def _marker_checks(marker: Result) -> list[dict[str, str]]:

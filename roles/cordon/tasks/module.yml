@@ -16,6 +16,6 @@
   delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
   register: cordon_result
-  # Only a plan has further tasks to stop. Otherwise the role fails at its end, and tells the module's error then.
-  failed_when: cordon_result is failed and (__cordon_plan_only | default(false) or not cordon_result.error | default(none))
+  # The role fails at its end, and tells the module's error then.
+  failed_when: cordon_result is failed and not cordon_result.error | default(none)
   changed_when: cordon_result.changed | default(false) and not __cordon_plan_only | default(false)

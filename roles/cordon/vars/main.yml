@@ -4,7 +4,7 @@
 ---
 # The role's options, as validated by its first task, the guard.
 __cordon_options: "{{ __cordon_guard.options }}"
-__cordon_error: "{{ __cordon_failure or (cordon_result if cordon_result.error | default(none) else {}) }}"
+__cordon_error: "{{ cordon_result if cordon_result.error | default(none) else __cordon_failure }}"
 # The servers that the module has changed, or would change.
 __cordon_servers: "{{ cordon_result.nodes | default([]) | selectattr('changed') | map(attribute='address') }}"
 

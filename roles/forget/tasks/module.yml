@@ -13,6 +13,6 @@
   delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
   register: forget_result
-  # Only a plan has further tasks to stop. Otherwise the role fails at its end, and tells the module's error then.
-  failed_when: forget_result is failed and (__forget_plan_only | default(false) or not forget_result.error | default(none))
+  # The role fails at its end, and tells the module's error then.
+  failed_when: forget_result is failed and not forget_result.error | default(none)
   changed_when: forget_result.changed | default(false) and not __forget_plan_only | default(false)

@@ -4,7 +4,7 @@
 ---
 # The role's options, as validated by its first task, the guard.
 __forget_options: "{{ __forget_guard.options }}"
-__forget_error: "{{ __forget_failure or (forget_result if forget_result.error | default(none) else {}) }}"
+__forget_error: "{{ forget_result if forget_result.error | default(none) else __forget_failure }}"
 # The servers that the module has changed, or would change.
 __forget_servers: "{{ forget_result.forgotten | default([]) | map(attribute='address') | unique }}"
 

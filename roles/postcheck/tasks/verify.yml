@@ -15,5 +15,5 @@
   vars:
     __postcheck_verdict: >-
       {{ postcheck_result | redis_ha.sentinel.decide('postcheck', __postcheck_options, postcheck_wait,
-           postcheck_marker_result, ansible_verbosity > 0) }}
+           postcheck_marker_result, ansible_verbosity > 0, redis_ha_playbook | default('') == 'postcheck') }}
   register: __postcheck_shown

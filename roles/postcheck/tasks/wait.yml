@@ -14,6 +14,3 @@
   become: false
   ignore_unreachable: true # The role that called this one reports on it.
   register: postcheck_wait
-  # Replicas that are still out of sync do not fail this task. The role reports them at the end, with any other
-  # problems.
-  failed_when: postcheck_wait.unsettled is not defined

@@ -15,7 +15,7 @@
     patience: "{{ __precheck_options.patience }}"
     check_config_writable: "{{ __precheck_options.check_config_writable }}"
   register: precheck_result
-  failed_when: precheck_result is failed and not __precheck_defer_remedy | default(false)
+  failed_when: false # The next task fails, and gives the cause.
   delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
 
@@ -33,4 +33,3 @@
       {{ precheck_result | redis_ha.sentinel.decide('precheck', __precheck_options,
            __precheck_before_a_move | default(false), ansible_verbosity > 0) }}
   register: __precheck_shown
-  when: precheck_result is not failed
