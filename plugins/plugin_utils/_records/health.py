@@ -128,6 +128,11 @@ class Check:
         return self.status == OK and self.detail.startswith(NOT_KNOWN)
 
     @property
+    def is_passed(self) -> bool:
+        """Whether it was made, and has found nothing to show."""
+        return self.status == OK and not (self.is_unchecked or self.differences)
+
+    @property
     def difference_rows(self) -> list[list[str]]:
         return [[row.get(column, "") for column in DIFFERENCE_COLUMNS] for row in self.differences]
 

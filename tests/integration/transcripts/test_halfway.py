@@ -18,7 +18,7 @@ from lab.runners import ctrl_c
 from lab.runners.playbooks import Workspace
 from lab.transcripts import sites
 from lab.transcripts.screen import TextFile, transcript
-from lab.transcripts.situations import FAILOVER, LOGIN, ROLLING
+from lab.transcripts.situations import FAILOVER, LOGIN, POSTCHECK, ROLLING
 
 pytestmark = pytest.mark.timeout(1200)
 
@@ -121,6 +121,21 @@ def test_ctrl_c_just_after_a_switchover_was_shown_keeps_its_result(site):
     assert "1 move.\nNo acknowledged write was lost" in interrupted.partition(CUT_SHORT)[2], interrupted
     status, resumed = site.type(f"{LOGIN} {command}")
     assert (status, "1 move.\nNo acknowledged write was lost." in resumed) == (0, True), resumed
+
+
+def test_window_by_hand_has_a_short_report_and_a_postcheck_with_a_saved_baseline(site):
+    save = {"copy": {"content": "{{ {'postcheck_baseline': precheck_result.snapshot} | to_json }}", "dest": "{{ to }}"}}
+    write_tasks(site, "save.yml", save)
+    hook = f"-e failover_before_tasks=save.yml -e to={site.workspace.folder}/before.json"
+    status, output = site.type(f"{LOGIN} {FAILOVER} {hook}")
+    (report,) = site.workspace.folder.glob("reports/*.md")
+    text = re.sub(r"```mermaid.*?```", "", report.read_text(), flags=re.DOTALL)
+    assert (status, len(text.split()) <= 700) == (0, True), f"{len(text.split())} words:\n{text}\n{output}"
+    assert "sentinel_votes" in report.with_suffix(".html").read_text()
+    status, output = site.type(f"{LOGIN} {POSTCHECK} -e @before.json -v")
+    assert (status, "history_kept" in output, "mymaster has passed the post-check." in output) == (0, True, True), (
+        output
+    )
 
 
 def test_failover_shows_its_summary_once_even_if_the_last_hook_loses_its_host(site):

@@ -47,7 +47,7 @@ def test_screen(name, sites, snapshot):
     status, output = sites.of(situation).type(situation.command)
     assert transcript(situation.command, status, output) == snapshot(extension_class=TextFile)
     # An update of the file must not be enough to break these rules.
-    assert not re.search(r'defer_remedy|"_\w+":', output), output
+    assert not re.search(r'defer_remedy|failed_when|"_\w+":', output), output
     for cause in (cause for beginning, cause in CAUSES.items() if name.startswith(beginning)):
         assert 1 <= len(re.findall(cause, " ".join(output.split()))) <= 3, output
     # The advice on a dead master has commands and warnings about data loss.

@@ -19,8 +19,7 @@ _OF_ANSIBLE = (
     r" *\n",
 )
 _OF_TASKS = (r"(PLAY|TASK) .*\n", r"(ok|changed|skipping|included): .*\n")
-_UNSHOWN_KEYS = ("changed", "msg", "failed_when_suppressed_exception")
-"""Newer versions of Ansible add the last one to a failed result."""
+_UNSHOWN_KEYS = ("changed", "msg")
 _PROGRESS = r" +\d+\.\d+ s  .*\n"
 """Live progress. Which of these lines appear depends on how long a step takes."""
 _IF_BUSY = (

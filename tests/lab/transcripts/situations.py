@@ -27,6 +27,7 @@ PLAY = "ansible-playbook redis_ha.sentinel"
 SENTINEL = "sentinels=192.0.2.21:26379"
 STATUS = f"{PLAY}.status -e {SENTINEL}"
 PRECHECK = f"{PLAY}.precheck -e {SENTINEL} -e master_name=mymaster"
+POSTCHECK = PRECHECK.replace("precheck", "postcheck")
 FAILOVER = f"{PLAY}.failover -e {SENTINEL} -e master_name=mymaster"
 RECOVER = f"{PLAY}.recover -e {SENTINEL}"
 DRAIN = f"{PLAY}.drain -i inventory -e drain_hosts=redis-1"
@@ -64,6 +65,7 @@ CAUSES = {
 SITUATIONS = {
     "green-status": Situation(sites.healthy, f"{LOGIN} {STATUS}"),
     "green-precheck": Situation(sites.healthy, f"{LOGIN} {PRECHECK}"),
+    "green-postcheck": Situation(sites.healthy, f"{LOGIN} {POSTCHECK}"),
     "green-failover-dry-run": Situation(sites.healthy, f"{LOGIN} {FAILOVER} --check"),
     "green-drain-dry-run": Situation(sites.healthy, f"{LOGIN} {DRAIN} --check"),
     "green-rolling-dry-run": Situation(sites.healthy, f"{LOGIN} {ROLLING} --check"),
@@ -80,6 +82,8 @@ SITUATIONS = {
     "no-password-fleet": Situation(sites.healthy, FLEET),
     "wrong-password-precheck": Situation(sites.healthy, f"REDIS_PASSWORD=outdated {PRECHECK}"),
     "wrong-port-failover": Situation(sites.healthy, f"{LOGIN} {FAILOVER.replace('26379', '26380')}"),
+    "wrong-port-precheck": Situation(sites.healthy, f"{LOGIN} {PRECHECK.replace('26379', '26380')}"),
+    "wrong-port-postcheck": Situation(sites.healthy, f"{LOGIN} {POSTCHECK.replace('26379', '26380')}"),
     "wrong-port-rolling": Situation(sites.healthy, f"{LOGIN} {ROLLING} -e sentinels=192.0.2.21:26380"),
     "wrong-port-recover": Situation(sites.healthy, f"{LOGIN} {RECOVER.replace('26379', '26380')}"),
     "wrong-master-name-failover": Situation(sites.healthy, f"{LOGIN} {FAILOVER.replace('mymaster', 'my-master')}"),

@@ -248,13 +248,20 @@ def test_failback_command_of_awx_job_omits_temporary_job_files(monkeypatch):
     assert len(found) == 7
 
 
-def test_failback_command_references_password_through_hostvars():
-    variables = {
-        "inventory_hostname": "db",
-        "hostvars": {"db": {"redis_ha_redis_password": "hunter2"}, "localhost": {}},
-    }
+@pytest.mark.parametrize(
+    ("of_localhost", "is_needed"),
+    [
+        ({}, True),
+        ({"redis_ha_redis_password": "other"}, True),
+        ({"redis_ha_redis_password": "hunter2", "redis_password": "other"}, True),
+        ({"redis_ha_redis_password": "hunter2"}, False),
+    ],
+)
+def test_failback_command_references_password_through_hostvars_unless_localhost_has_it(of_localhost, is_needed):
+    hostvars = {"db": {"redis_ha_redis_password": "hunter2"}, "localhost": of_localhost}
+    ended = drain(moved(), variables={"inventory_hostname": "db", "hostvars": hostvars})
     reference = {"redis_password": '{{ hostvars["db"].redis_ha_redis_password }}'}
-    assert json.dumps(reference) in words(drain(moved(), variables=variables))
+    assert (json.dumps(reference) in words(ended), "possible secrets" in str(ended["msg"])) == (is_needed, False)
 
 
 @pytest.mark.parametrize(
