@@ -83,7 +83,7 @@ class OwnHostAction(WindowAction):
         """Return the fields of a ``Look`` that tell whether the host is as the run is to leave it."""
         if look.maintenance in ("", *READY_MADE):
             return {}
-        return {"digest": digest(given_to_tasks(self._own, settings["sources"]), self.start["digest"])}
+        return {"digest": digest(given_to_tasks(self._own, self._templar, settings["task_file"]), self.start["digest"])}
 
     def restart(self) -> dict[str, Any]:
         """Restart the host's services, apart from those that have restarted on the new programs during the upgrade."""
@@ -315,6 +315,5 @@ def _read_task_files(options: Mapping[str, str], search_path: list[str]) -> dict
         has_earlier_tasks |= options[hook] not in ("", *READY_MADE)
     file = Path(read["files"]["maintenance_tasks"])
     is_own = file.is_absolute() and os.access(file, os.R_OK) and file.is_file()
-    sources = read["sources"].get("maintenance_tasks", [])
     checksum = str(zlib.crc32(file.read_bytes())) if is_own else ""
-    return {"refusals": refusals, "doubts": warnings, "checksum": checksum, "sources": sources}
+    return {"refusals": refusals, "doubts": warnings, "checksum": checksum, "task_file": str(file)}

@@ -9,6 +9,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import contextlib
+import glob
 import hashlib
 import json
 import os
@@ -25,6 +26,7 @@ from .._guard.catalog import all_names
 from .._guard.inventory import Inventory
 from .._guard.resolver import OptionError
 from .._guard.variables import Variables
+from .task_sources import Sources
 
 _OF_THE_RUN = re.compile(
     r"(ansible|awx|tower|redis_ha|inventory|role)_.*|__.*|groups|hostvars|vars|omit|play_hosts|playbook_dir|environment"
@@ -33,30 +35,39 @@ _OF_THE_RUN = re.compile(
 _VARYING = re.compile(r"\bnow\(|\bpipe\W+date\b|\|\s*[\w.]*(strftime|random|shuffle|union|intersect|difference)\b")
 """What makes a template give another value in each run. The filters for sets return their items in any order."""
 _FURTHER_FILE = re.compile(
-    rb"""(?:\{%[-+]?\s*(?:include|import|from|extends)|\(\s*['"][\w.]*(?:file|template|unvault)['"]\s*,)\s*['"]([^'"\0]+)"""
+    rb"""(?:\{%[-+]?\s*(?:include|import|from|extends)|\(\s*['"][\w.]*(?:file|template|unvault)['"]\s*,)"""
+    rb"""\s*(?:\w+\s*[~+]\s*)?['"]([^'"\0]+)(?:['"]\s*([~+]))?"""
     rb"|(?<![\w./-])([\w./-]+\.j2)\b"
 )
-"""A file that a template includes or that a lookup reads, or a template whose folder is a variable."""
+"""A file that a template includes or that a lookup reads, or a template whose folder is a variable.
+
+If a variable is appended to the name, that is only its beginning.
+"""
 _MOST_TEXT_BYTES = 2**20
 """A larger file is a package or an archive, and names no variable."""
 _ROUNDS = 600_000
 """A variable may be a password, so guessing it from the state file must be slow."""
 
 
-def given_to_tasks(variables: Variables, sources: Sequence[str]) -> dict[str, Any]:
-    """Return the extra variables, those of the inventory or the play that the ``sources`` name, and their checksums.
+def given_to_tasks(variables: Variables, templar: Any, task_file: str) -> dict[str, Any]:
+    """Return the extra variables, those of the inventory or the play that the tasks name, and their files' checksums.
 
     Facts and results are left out, because they change with the maintenance itself. So are the collection's options.
-    If the sources use ``hostvars``, the named variables of every host count. The first source is the task file, which
-    has a checksum of its own in the state file.
+    If the files use ``hostvars``, the named variables of every host count. The ``task_file`` has a checksum of its own
+    in the state file.
     """
+    inventory, own = Inventory(variables.all), variables.all["inventory_hostname"]
+    # Only the resumed run may find facts in a cache, and both runs must look at the same files.
+    facts = {f"{prefix}{it}" for it in variables.all.get("ansible_facts", ()) for prefix in ("", "ansible_")}
+    unsteady = {"ansible_facts", *facts, *inventory.set_by_tasks(own)} - variables.extra
+    steady = {name: it for name, it in variables.all.items() if name not in unsteady}
+    sources = list(dict.fromkeys(Sources(templar, steady).of_file(task_file, [])))
     named: set[str] = set()
     checksums = []
     for content in contents(sources, variables.all["ansible_search_path"]):
         checksums.append(zlib.crc32(content))
         named.update(map(bytes.decode, re.findall(rb"\w+", content) if len(content) < _MOST_TEXT_BYTES else ()))
-    inventory = Inventory(variables.all)
-    counted = _counted(inventory, variables.all["inventory_hostname"], variables.all.keys())
+    counted = _counted(inventory, own, variables.all.keys())
     values = steady_values(variables, counted & (variables.extra | named), counted)
     for host in variables.all["groups"]["all"] if "hostvars" in named else ():
         # Another environment may have a vault whose password this run lacks.
@@ -74,12 +85,13 @@ def contents(sources: Sequence[str], search_path: Sequence[str]) -> Iterator[byt
     ]
     for file in (it for it in files if os.path.isfile(it) and os.access(it, os.R_OK)):
         yield (content := file.read_bytes())
-        for found in _FURTHER_FILE.findall(content) if len(content) < _MOST_TEXT_BYTES else ():
-            name = os.fsdecode(b"".join(found))
+        for begin, operator, other in _FURTHER_FILE.findall(content) if len(content) < _MOST_TEXT_BYTES else ():
+            name = glob.escape(os.fsdecode(begin + other)) + ("*" if operator and begin.strip(b"./") else "")
             folders = [
                 Path(it, below) for it in (str(file.parent), *search_path) for below in ("", "files", "templates")
             ]
-            places = (Path(os.path.abspath(folder / it)) for folder in folders for it in (name, name.lstrip("/")))
+            patterns = (os.path.join(glob.escape(str(it)), end) for it in folders for end in (name, name.lstrip("/")))
+            places = (Path(os.path.abspath(it)) for pattern in patterns for it in sorted(glob.glob(pattern)))
             files += [it for it in dict.fromkeys(places) if it not in files]
 
 

@@ -57,17 +57,15 @@ def examine(options: Result, role: str, search_path: Sequence[str], playbooks: S
 
     Returns:
         Also ``rejected``: option -> cause and remedy if Ansible is sure to fail on that file, else empty. And
-        ``warnings`` about the faults that may do no harm. ``sources`` has, by option, the files and folders that its
-        tasks name.
+        ``warnings`` about the faults that may do no harm.
     """
     found = find(options, role, search_path, playbooks)
     rejected, warnings = dict.fromkeys(found["files"], ""), []
     own = [it for it in _IN_ORDER if os.path.isabs(found["files"].get(it, ""))]
-    may_have_handlers, sources = False, {}
+    may_have_handlers = False
     for option in own:
         reader = TaskReader(role, list(map(str, search_path)))
         faults = [] if found["missing"][option] else list(dict.fromkeys(reader.faults(found["files"][option])))
-        sources[option] = reader.sources
         # A role leaves its handlers in the play, also for the later files.
         may_have_handlers |= reader.may_have_handlers or bool(found["missing"][option])
         faults = [it for it in faults if not (it.needs_handler and may_have_handlers)]
@@ -79,7 +77,7 @@ def examine(options: Result, role: str, search_path: Sequence[str], playbooks: S
             rejected[option] = _sentences(f"{role}_{option}", sure[0])
         else:
             warnings += [_sentences(f"{role}_{option} may fail", fault) for fault in faults]
-    return {**found, "rejected": rejected, "warnings": warnings, "sources": sources}
+    return {**found, "rejected": rejected, "warnings": warnings}
 
 
 def _sentences(subject: str, fault: Fault) -> str:

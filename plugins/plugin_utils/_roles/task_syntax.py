@@ -27,11 +27,11 @@ from ansible.playbook.task import Task
 from ansible.playbook.task_include import TaskInclude
 from ansible.plugins.loader import lookup_loader
 
-_SECTIONS = ("block", "rescue", "always")
+SECTIONS = ("block", "rescue", "always")
 _INCLUDES = ("include_tasks", "import_tasks")
 # Up to ansible-core 2.18, an import_playbook fails as soon as the file is loaded.
 _OF_A_PLAYBOOK = {"hosts", "import_playbook", "ansible.builtin.import_playbook"}
-_SOURCE_FOLDERS = {"template": "templates", "copy": "files", "script": "files", "include_vars": "vars"}
+SOURCE_FOLDERS = {"template": "templates", "copy": "files", "script": "files", "include_vars": "vars"}
 _COLLECTION = Path(__file__).resolve().parents[3]
 
 
@@ -70,12 +70,10 @@ class TaskReader:
         self._has_more_modules, self._has_role = role != "rolling", False
         self.may_have_handlers = role != "rolling"
         """Whether the play may have handlers: its own, or those of a role that the tasks read so far may include."""
-        self.sources: list[str] = []
-        """The files and folders that the tasks read so far name: task files, templates, sources and roles."""
 
     def faults(self, *files: str) -> Iterator[Fault]:
         """Yield the faults of the last of ``files``, which the others include."""
-        self.sources.append(path := files[-1])
+        path = files[-1]
         try:
             # A filter does not have the passwords of the vault.
             is_encrypted = Path(path).read_bytes().startswith(b"$ANSIBLE_VAULT")
@@ -110,9 +108,9 @@ class TaskReader:
     def _in_task(self, files: Sequence[str], task: dict[str, Any]) -> Iterator[Fault]:
         yield from _of_notify(files[-1], task)
         if Block.is_block(task):
-            Block.load({key: value for key, value in task.items() if key not in _SECTIONS} | {"block": []})
+            Block.load({key: value for key, value in task.items() if key not in SECTIONS} | {"block": []})
             self._has_more_modules |= "collections" in task
-            yield from (fault for section in _SECTIONS for fault in self._in_tasks(files, task.get(section)))
+            yield from (fault for section in SECTIONS for fault in self._in_tasks(files, task.get(section)))
             return
         full_name, arguments, _delegate = ModuleArgsParser(task).parse(skip_action_validation=True)
         action = str(full_name).removeprefix("ansible.builtin.").removeprefix("ansible.legacy.")
@@ -132,7 +130,7 @@ class TaskReader:
                 yield fault._replace(is_reached=fault.is_reached and action == "import_tasks")
         else:
             yield from self._in_module_task(files[-1], task, str(full_name))
-            if action in _SOURCE_FOLDERS and not arguments.get("remote_src"):
+            if action in SOURCE_FOLDERS and not arguments.get("remote_src"):
                 yield from self._of_source(files[-1], action, arguments)
 
     def _of_source(self, path: str, action: str, arguments: Mapping[str, Any]) -> Iterator[Fault]:
@@ -141,13 +139,12 @@ class TaskReader:
         if not isinstance(name, str) or not name.strip() or "{" in name:
             return
         name = shlex.split(name)[0] if action == "script" else name
-        below, own = _SOURCE_FOLDERS[action], [os.path.dirname(path), *self._own_folders]
+        below, own = SOURCE_FOLDERS[action], [os.path.dirname(path), *self._own_folders]
         try:
             found = self._loader.path_dwim_relative_stack([self._role, *own], below, name)
         except AnsibleFileNotFound:
             yield _not_found(path, name, [place for folder in own for place in (os.path.join(folder, below), folder)])
         else:
-            self.sources.append(found)
             yield from _hidden(path, name, found)
 
     def _of_role(self, path: str, name: Any) -> Iterator[Fault]:
@@ -157,7 +154,6 @@ class TaskReader:
         playbook = self._loader.get_basedir()
         folders = [os.path.join(playbook, "roles"), *constants.DEFAULT_ROLES_PATH, playbook, os.getcwd()]
         found = [place for it in folders if os.path.exists(place := os.path.join(it, os.path.expanduser(name)))]
-        self.sources += found[:1]
         # A hook may well mean a role of this collection by its short name.
         if (ours := _COLLECTION / "roles" / name).is_dir():
             yield from _hidden(path, name, str(ours)) if found or os.path.isdir(f"roles/{name}") else ()

@@ -73,6 +73,32 @@ def test_finished_host_is_repeated_only_for_other_values_and_the_history_tells_e
         assert [host.read("/tmp/images").split()[-1] for host in (site.b, site.c)] == ["today-slim"] * 2
 
 
+def test_finished_host_is_repeated_for_a_corrected_source_that_a_variable_names(workspace):
+    tasks = """
+- ansible.builtin.setup: {gather_subset: min}
+- ansible.builtin.include_tasks: "{{ ansible_facts.os_family }}.yml"
+- {ansible.builtin.copy: {src: "{{ item }}", dest: /tmp/}, loop: [users.acl]}
+- {ansible.builtin.fail: {}, when: inventory_hostname == 'redis-c'}
+"""
+    files = {
+        "tag.yml": tasks,
+        "Debian.yml": "- ansible.builtin.copy: {src: 'certificates/{{ inventory_hostname }}.crt', dest: /tmp/}\n",
+        "users.acl": "",
+        "certificates/redis-b.crt": "",
+        "certificates/redis-c.crt": "",
+    }
+    with Site(workspace) as site:
+        (site.project / "certificates").mkdir()
+        for name, text in files.items():
+            (site.project / name).write_text(text)
+        assert "Done: redis-b." in site.type(COMMAND)[1]
+        for name in ("certificates/redis-c.crt", "certificates/redis-b.crt", "users.acl"):
+            (site.project / name).write_text("corrected")
+            plan = site.type(f"{COMMAND} --check")[1]
+            assert ("done before: redis-b" if "redis-c" in name else "redis-b: is maintained again") in plan
+            (site.project / name).write_text("")
+
+
 def test_resumed_restart_repeats_a_finished_host_only_if_its_unit_has_changed(workspace):
     def limit(files):
         site.b.write("/etc/systemd/system/redis-server.service.d/limit.conf", f"[Service]\nLimitNOFILE={files}\n")

@@ -45,6 +45,9 @@ def test_other_template_counts_by_its_value(wanted):
         ("{{ lookup('ansible.builtin.file', 'cert.pem') }}", "files/cert.pem", True),
         ("{{ query('file', 'PROJECT/private/key') }}", "private/key", True),
         ("src: '{{ playbook_dir }}/conf/redis.conf.j2'", "conf/redis.conf.j2", True),
+        ("{{ lookup('file', 'certs/' ~ inventory_hostname ~ '.pem') }}", "certs/a.pem", True),
+        ("{{ lookup('file', inventory_dir + '/files/users.acl') }}", "files/users.acl", True),
+        ("{{ lookup('file', inventory_dir ~ '/' ~ name) }}", "progress.log", False),
         ("dest: PROJECT/progress.log", "progress.log", False),
     ],
 )
