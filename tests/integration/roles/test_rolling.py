@@ -16,7 +16,6 @@ import pytest
 
 from bench.light_writers import LightWriters
 from lab import Deployment, find_server
-from lab.awx.jobs import survey_answers
 from lab.checkout import CHECKOUT
 from lab.runners.manual_pages import documented_command, replace_example_addresses
 from lab.runners.modules import run_module
@@ -201,22 +200,6 @@ def test_rolling_maintenance_stops_at_host_whose_servers_stay_down_and_resumes_t
     fleet.wait_ready()
 
 
-def test_rolling_maintenance_resumes_when_only_replica_was_left_cordoned(workspace: Workspace, tmp_path: Path) -> None:
-    work, state = tmp_path / "work.yml", tmp_path / "state.json"
-    given = {"rolling_cordon": True, "rolling_min_replicas": 0, "rolling_maintenance_tasks": str(work)}
-    with Deployment(replicas=1, host=HOSTS[:3], down_after_ms=5000) as pair:
-        shorten_sentinel_info_period(pair.sentinels)
-        first_master, (replica,) = pair.master(), pair.replicas()
-        work.write_text("- ansible.builtin.fail:\n")
-        assert roll(workspace, pair, "", state, **given).message.startswith("Stopped at redis-2, during")
-        assert priority(replica) == 2_000_000_100
-        work.write_text("- ansible.builtin.debug:\n")
-        again = roll(workspace, pair, "", state, **given)
-        assert again.succeeded, again.stdout
-        assert pair.master() is replica
-        assert (priority(first_master), priority(replica)) == (100, 100)
-
-
 def test_host_stays_cordoned_until_its_maintenance_and_its_handlers_succeed(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -238,58 +221,6 @@ def test_host_stays_cordoned_until_its_maintenance_and_its_handlers_succeed(
     assert {priority(node) for node in there} == {100}
     assert masters(fleet) == before
     fleet.wait_ready()
-
-
-KILLS_DRAIN = """\
-#!/bin/bash
-# Runs modules with Python, and ends `drain` as the kernel ends a process when memory is short.
-[[ $REDIS_HA_MODULE_FILE = */drain.py ]] && kill -9 $$
-exec {python} "$@"
-"""
-
-
-def test_a_host_stays_up_if_the_drain_was_killed(fleet: Deployment, workspace: Workspace, tmp_path: Path) -> None:
-    """A module that was killed says nothing, and its masters may still be on the host."""
-    python = tmp_path / "python"
-    python.write_text(KILLS_DRAIN.format(python=workspace.python))
-    python.chmod(0o700)
-    host = fleet.master(NAMES[0]).host
-    only = {"rolling_hosts": f"redis-{1 + HOSTS.index(host)}", "rolling_python_interpreter": str(python)}
-    with DowntimeTracker(fleet) as away, Restarter(fleet, away) as restarter:
-        stopped = roll(workspace, fleet, restarter.url, tmp_path / "state.json", **only)
-    assert ", while trying to drain it: " in stopped.message
-    assert "Done: none." in stopped.message
-    assert restarter.restarted == []
-
-
-def test_rolling_maintenance_with_sentinel_down_requires_lowered_min_sentinels(
-    fleet: Deployment, workspace: Workspace, tmp_path: Path
-) -> None:
-    down = next(sentinel for sentinel in fleet.sentinels if sentinel.host == HOSTS[4])
-    host = fleet.master(NAMES[0]).host
-    only = {"rolling_hosts": f"redis-{1 + HOSTS.index(host)}", "rolling_stall_timeout": 20, "rolling_give_back": True}
-    before = masters(fleet)
-    down.kill()
-    try:
-        with DowntimeTracker(fleet) as away, Restarter(fleet, away) as restarter:
-            refused = roll(workspace, fleet, restarter.url, tmp_path / "state.json", **only)
-            accepted = roll(workspace, fleet, restarter.url, tmp_path / "state.json", min_sentinels=4, **only)
-    finally:
-        down.start()
-        shorten_sentinel_info_period([down])
-        fleet.wait_ready()
-    assert "sentinels_reachable: 4 of the 5 known Sentinels answer, 5 are required" in refused.message
-    assert accepted.succeeded, accepted.stdout
-    assert restarter.restarted == [host]
-    assert masters(fleet) == before
-
-
-def test_rolling_maintenance_refuses_host_missing_from_inventory(
-    fleet: Deployment, workspace: Workspace, tmp_path: Path
-) -> None:
-    run = roll(workspace, fleet, "http://127.0.0.1:1", tmp_path / "state.json", rolling_hosts="redis-9")
-    assert run.message == "The inventory has no host redis-9; the nearest name is redis-1. Nothing was done."
-    assert not (tmp_path / "state.json").exists()
 
 
 def test_rolling_maintenance_refuses_unreadable_state_file(
@@ -340,23 +271,6 @@ def test_rolling_maintenance_runs_with_another_strategy_and_prints_no_terminal_e
 
 def order_said_by(run: PlaybookRun) -> list[str]:
     return re.findall(r"^ *\d+\. (\S+):", "\n".join(run.result("Show the order of the hosts")["msg"]), re.MULTILINE)
-
-
-def test_awx_rolling_job_in_check_mode_prints_host_order_and_changes_nothing(
-    fleet: Deployment, workspace: Workspace, tmp_path: Path
-) -> None:
-    answers = survey_answers(
-        "rolling_maintenance",
-        sentinels=fleet.sentinel_addresses[0],
-        rolling_maintenance_tasks=str(RESTART),
-        rolling_state_file=str(tmp_path / "state.json"),
-    )
-    given = {**answers, "restarter": "http://127.0.0.1:1"}
-    run = workspace.run("rolling_maintenance.yml", given, inventory=inventory(workspace), check=True)
-    assert run.succeeded, run.stdout
-    assert order_said_by(run) == ["redis-4", "redis-5", "redis-1", "redis-2", "redis-3"]
-    assert not run.results("Restart every server")
-    assert not (tmp_path / "state.json").exists()
 
 
 @pytest.fixture

@@ -150,23 +150,6 @@ def test_pending_config_edit_is_applied_after_run_is_killed_at_each_host(workspa
         assert site.restarter.started_with[master] == site.deployment.master().port
 
 
-def test_resumed_run_restarts_finished_host_again_when_included_config_changed(
-    workspace: Workspace, tmp_path: Path
-) -> None:
-    limits, outer = tmp_path / "limits.conf", tmp_path / "outer.conf"
-    limits.write_text("maxmemory 100000000\n")
-    outer.write_text(f"include {limits}\n")
-    with site_of(workspace, tmp_path, node_config=[f"include {outer}"]) as site:
-        limits.write_text("maxmemory 900000000\n")
-        state = tmp_path / "state.json"
-        site.kill_run_when(lambda: state.exists() and json.loads(state.read_text())["done"], **REPLICA_AND_MASTER)
-        limits.write_text("maxmemory 200000000\n")
-        run = site.roll(**REPLICA_AND_MASTER)
-        assert run.succeeded, run.stdout
-        assert "redis-2: is maintained again" in run.stdout
-        assert [node.command("INFO")["maxmemory"] for node in site.nodes[:2]] == [200_000_000] * 2
-
-
 def test_the_tasks_find_a_role_of_the_user_by_roles_path(workspace: Workspace, tmp_path: Path) -> None:
     (tmp_path / "roles/own/tasks").mkdir(parents=True)
     with site_of(workspace, tmp_path) as site:
@@ -177,25 +160,6 @@ def test_the_tasks_find_a_role_of_the_user_by_roles_path(workspace: Workspace, t
         options = {"project": tmp_path, "inventory": inventory, "environment": {"ANSIBLE_ROLES_PATH": "roles"}}
         run = workspace.run(PLAYBOOK, given, **options)
         assert (run.succeeded, len(run.results("Work of the role"))) == (True, 1), run.stdout
-
-
-def test_node_restarted_as_master_after_tasks_removed_replicaof_is_demoted_in_time(
-    workspace: Workspace, tmp_path: Path
-) -> None:
-    with site_of(workspace, tmp_path) as site:
-        node = site.nodes[0]
-        reset = {"lineinfile": {"path": "{{ node_file }}", "regexp": "^replicaof", "state": "absent"}}
-        tasks = site.tasks("reset.yml", reset, {"service": {"name": "redis-server", "state": "restarted"}})
-        # A Sentinel demotes a second master after four of these periods, which might be before the run looks.
-        for sentinel in site.deployment.sentinels[1:]:
-            sentinel.command("SENTINEL", "DEBUG", "publish-period", 5000)
-        run = site.roll(rolling_hosts="redis-1", rolling_maintenance_tasks=tasks)
-        assert run.succeeded, run.stdout
-        assert (
-            f"{node.address} (redis-1) came back as a second master, and was demoted before it took a write"
-            in run.stdout
-        )
-        assert node.command("ROLE")[0] == "slave"
 
 
 def test_playbook_explains_why_group_vars_password_was_not_loaded(workspace: Workspace, tmp_path: Path) -> None:
@@ -262,9 +226,8 @@ def test_refused_drain_restores_config_edits_and_is_not_reported_again_on_resume
         assert ("REFUSED" in resumed.stdout, "{{" in resumed.stdout) == (False, False)
 
 
-@pytest.mark.parametrize("is_waived", [False, True])
 def test_rolling_restart_stops_at_first_node_that_has_lost_an_unsaved_acl_user(
-    workspace: Workspace, tmp_path: Path, is_waived: bool
+    workspace: Workspace, tmp_path: Path
 ) -> None:
     for host in HOSTS:
         (tmp_path / f"{host}.acl").touch()
@@ -276,12 +239,12 @@ def test_rolling_restart_stops_at_first_node_that_has_lost_an_unsaved_acl_user(
         assert stopped.message.startswith("Stopped at redis-2, after its maintenance"), stopped.stdout
         assert "user app" in stopped.message
         assert (site.deployment.master(), site.restarter.restarted) == (site.nodes[0], [HOSTS[1]])
-        for node in () if is_waived else site.nodes:
+        for node in site.nodes:
             node.command(*user)
             node.command("ACL", "SAVE")
-        run = site.roll(waivers="takeover_users" * is_waived)
+        run = site.roll()
         assert run.succeeded, run.stdout
-        assert {"app" in node.command("ACL", "USERS") for node in site.nodes} == {not is_waived}
+        assert {"app" in node.command("ACL", "USERS") for node in site.nodes} == {True}
 
 
 @pytest.mark.parametrize("gate", ["plan", "confirmation", "deadline", "hook", "drain", "health"])

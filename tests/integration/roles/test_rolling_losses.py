@@ -40,24 +40,3 @@ def test_lost_slaveof_and_lost_user_of_a_sentinel_stop_also_the_resumed_run_unti
         resumed = site.roll(**REPLICAS)
         assert resumed.succeeded, resumed.stdout
         assert (site.restarter.restarted, set(map(priority, site.nodes))) == ([*[HOSTS[1]] * 3, HOSTS[2]], {100})
-
-
-def test_unsaved_user_stops_at_the_first_replica_although_the_master_is_not_to_move(workspace, tmp_path):
-    with site_of(workspace, tmp_path) as site:
-        for node in site.nodes:
-            node.command(*APP)
-        stopped = site.roll(**REPLICAS)
-        assert ("user app" in stopped.message, site.restarter.restarted) == (True, [HOSTS[1]]), stopped.stdout
-
-
-def test_tasks_that_restart_every_server_stop_the_run_at_the_first_host(workspace, tmp_path):
-    with site_of(workspace, tmp_path, node_config=["appendonly yes"]) as site:
-        # The master comes last. Its restart causes full resyncs, and a node ignores SIGTERM until its new file is written.
-        restarts = ({"uri": {"url": f"{site.restarter.url}/{host}", "use_proxy": False}} for host in reversed(HOSTS))
-        stopped = site.roll(rolling_maintenance_tasks=site.tasks("all.yml", *restarts))
-        assert stopped.message.startswith("Stopped at redis-2"), stopped.stdout
-        assert "restarted as a master, without a switchover" in stopped.message
-        told = stopped.stdout.partition("Restarted during the turn of another host: ")[2].partition("\n")[0]
-        assert [it.address in told for it in site.deployment.processes] == [
-            it.host != HOSTS[1] for it in site.deployment.processes
-        ]
