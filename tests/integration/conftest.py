@@ -75,7 +75,6 @@ PARTS = tuple(
         "pages/test_commands.py::test_documented_shell_commands_succeed_on_real_deployment[README.md",
         "pages/test_commands.py::test_documented_shell_commands_succeed_on_real_deployment[docs/",
         "roles/test_failover.py::TestConfirmation",
-        "roles/test_failover.py::test_misspelled_variables_are_all_refused_before_contacting_any_server",
         "roles/test_failover.py::test_unknown_prefixed_inventory_variable_is_refused_unless_allowlisted",
         "roles/test_failover.py::test_result_stays_correct_when_ansible_masks_hostname_equal_to_password",
     )

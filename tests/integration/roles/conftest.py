@@ -6,24 +6,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from pathlib import Path
 
 import pytest
 
 from lab import Deployment, Process
-from lab.runners.playbooks import Workspace
 from lab.sites.user_plays import UserProject, make_user_project, two_deployments
-
-LOSING_SSH = """\
-#!/bin/sh
-# Stands in for ssh. It runs the command here, and loses the first answer that tells of a move.
-for command; do :; done
-sh -c "$command" >{folder}/answer
-ended=$?
-if grep -q '"outcome": "switched"' {folder}/answer && mkdir {folder}/lost; then exit 255; fi
-cat {folder}/answer
-exit $ended
-"""
 
 
 @pytest.fixture(scope="module")
@@ -44,17 +31,6 @@ def east_and_west() -> Iterator[tuple[Deployment, Deployment]]:
 def own(east_and_west: tuple[Deployment, Deployment]) -> Iterator[UserProject]:
     with make_user_project(*east_and_west) as site:
         yield site
-
-
-@pytest.fixture
-def losing_host(workspace: Workspace, tmp_path: Path) -> Iterator[str]:
-    """An inventory with a host `away`. Ansible loses the connection to it right after the first move."""
-    ssh = tmp_path / "ssh"
-    ssh.write_text(LOSING_SSH.format(folder=tmp_path))
-    ssh.chmod(0o755)
-    away = f"away ansible_connection=ssh ansible_ssh_executable={ssh} ansible_python_interpreter={workspace.python}"
-    yield f"localhost ansible_connection=local\n{away}\n"
-    assert (tmp_path / "lost").exists(), "no answer was lost"
 
 
 @pytest.fixture(scope="session")

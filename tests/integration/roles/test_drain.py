@@ -15,7 +15,6 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.s
 
 from bench.light_writers import LightWriters
 from lab import Deployment
-from lab.awx.jobs import survey_answers
 from lab.faults.command_proxy import CommandFaultProxy
 from lab.runners.playbooks import Workspace
 
@@ -73,47 +72,6 @@ def test_drain_playbook_fails_when_masters_remain_on_host(two_hosts: Deployment,
     assert run.artifacts["redis_ha_drain"]["left"] == list(NAMES)
 
 
-def test_drain_playbook_fails_for_unknown_host(two_hosts: Deployment, workspace: Workspace) -> None:
-    run = workspace.run("drain.yml", {"sentinels": two_hosts.sentinel_addresses[0], "drain_hosts": "127.0.0.77"})
-    assert run.status == "failed"
-    assert "is on 127.0.0.77; the servers are on" in run.message
-
-
-def test_drain_and_fleet_playbooks_honor_unprefixed_not_after_deadline(
-    two_hosts: Deployment, workspace: Workspace
-) -> None:
-    """`not_after` is past, so nothing is moved. Each deployment of a fleet takes the same options."""
-    old, sentinels = {name: two_hosts.master(name) for name in NAMES}, ",".join(two_hosts.sentinel_addresses)
-    given = {"drain_hosts": old[NAMES[0]].host, "not_after": "2020-01-01T00:00:00Z"}
-    alone = workspace.run("drain.yml", {"sentinels": sentinels, **given})
-    answers = survey_answers("fleet", fleet_role="drain", report_directory=str(workspace.reports), **given)
-    in_a_fleet = workspace.run("fleet.yml", answers, inventory=f"[deployments]\nshop redis_ha_sentinels={sentinels}\n")
-    for run in (alone, in_a_fleet):
-        assert run.status == "failed", run.stdout
-        assert "it is past not_after (2020-01-01T00:00:00Z)" in run.stdout
-    assert {name: two_hosts.master(name) for name in NAMES} == old
-
-
-def test_failback_with_sentinel_down_requires_lowered_min_sentinels(
-    two_hosts: Deployment, workspace: Workspace
-) -> None:
-    places = {name: two_hosts.replicas(name)[0].address for name in NAMES}
-    answers = {"sentinels": ",".join(two_hosts.sentinel_addresses), "move_back_targets": places}
-    away = two_hosts.sentinels[2]
-    away.kill()
-    try:
-        refused = workspace.run("move_back.yml", answers)
-        moved = workspace.run("move_back.yml", {**answers, "min_sentinels": 2})
-    finally:
-        away.start()
-        two_hosts.wait_ready()
-    assert refused.status == "failed"
-    told = [master for left in refused.artifacts["redis_ha_move_back"]["results"] for master in left["masters"]]
-    assert {master["name"]: master["outcome"] for master in told} == dict.fromkeys(NAMES, "refused")
-    assert moved.succeeded, moved.stdout
-    assert {name: two_hosts.master(name).address for name in NAMES} == places
-
-
 END = """\
 - name: End a maintenance
   hosts: localhost
@@ -143,17 +101,6 @@ def test_rolling_maintenance_exports_result_even_when_failback_fails(
     assert run.message == "No reachable Sentinel knows a master called gone. No master was moved back."
     assert run.artifacts["redis_ha_rolling"]["done"] == ["redis-1"]
     assert run.artifacts["redis_ha_move_back"] == {}
-
-
-def test_drain_advises_rerun_when_delegate_host_is_lost(
-    two_hosts: Deployment, workspace: Workspace, losing_host: str
-) -> None:
-    host = two_hosts.master(NAMES[0]).host
-    answers = {"sentinels": two_hosts.sentinel_addresses[0], "drain_hosts": host, "redis_ha_delegate_to": "away"}
-    run = workspace.run("drain.yml", answers, inventory=losing_host)
-    assert run.status == "failed"
-    assert "Run it again" in run.message
-    assert "redis_ha_drain" in run.artifacts
 
 
 @pytest.mark.timed

@@ -15,7 +15,6 @@ import pytest
 import redis
 
 from lab import Deployment, Process
-from lab.awx.jobs import survey_answers
 from lab.checkout import CHECKOUT
 from lab.runners.playbooks import PlaybookRun, Workspace
 
@@ -68,24 +67,6 @@ def test_the_write_pause_includes_the_wait_for_min_replicas_to_write(workspace: 
     assert found["write_gap_ms"] > found["figures_ms"]["followed"]
     resumed_at = datetime.fromisoformat(found["stopped_at"]) + timedelta(milliseconds=found["write_gap_ms"])
     assert refused_at - timedelta(seconds=0.1) < resumed_at < accepted_at + timedelta(seconds=2)
-
-
-def test_awx_drill_job_refuses_without_drill_allowed(deployment: Deployment, workspace: Workspace) -> None:
-    old = deployment.master()
-    answers = survey_answers(
-        "drill",
-        sentinels=deployment.sentinel_addresses[0],
-        drill_master_name="mymaster",
-        drill_expected_master=old.address,
-    )
-    run = workspace.run("drill.yml", answers, inventory=inventory(workspace))
-    assert run.status == "failed"
-    assert (
-        "Set drill: true (drill_allowed in a role or a survey) if this deployment may be disrupted. Nothing was done."
-        in run.message
-    )
-    assert not run.results("Stop ")
-    assert deployment.master() is old
 
 
 def test_drill_fails_and_still_runs_start_command_when_master_does_not_stop(

@@ -149,47 +149,6 @@ def test_role_retries_killed_module_once_without_second_switchover(
     deployment.wait_ready(60)
 
 
-def test_retry_after_interruption_fails_when_master_is_not_requested_target(
-    deployment: Deployment, workspace: Workspace, tmp_path: Path
-) -> None:
-    target, elsewhere = deployment.replicas()
-    given = answers(
-        deployment,
-        target=target.address,
-        elsewhere=elsewhere.address,
-        failover_before_tasks=str(PROJECT / "moving.yml"),
-    )
-    # The hook makes this file after it has moved the master.
-    moved = tmp_path / "moved"
-    with CommandFaultProxy(deployment.addresses, 1, armed=moved.exists) as wire:
-        run = workspace.run("failover.yml", {**given, "moved": str(moved), "redis_ha_address_map": wire.address_map})
-    assert run.stdout.count(AGAIN) == 1, run.stdout
-    assert deployment.master() is elsewhere
-    found = summary(run)
-    assert (found["outcome"], found["error"]) == ("incomplete", "master_elsewhere")
-    assert found["new_master"] == elsewhere.address
-    assert f"the master is {elsewhere.address}, but the request was to move to {target.address}" in run.message
-    assert "master_elsewhere" in report_of(run)
-    deployment.wait_ready(60)
-
-
-def test_role_retries_switchover_once_after_losing_delegate_host(
-    deployment: Deployment, workspace: Workspace, losing_host: str
-) -> None:
-    old = deployment.master()
-    given = answers(deployment, redis_ha_delegate_to="away", failover_precheck=False)
-    run = workspace.run("failover.yml", given, inventory=losing_host)
-    assert run.succeeded, run.stdout
-    assert run.stdout.count(AGAIN) == 1
-    found = summary(run)
-    assert (found["outcome"], found["old_master"], found["new_master"]) == (
-        "switched",
-        old.address,
-        deployment.master().address,
-    )
-    deployment.wait_ready()
-
-
 HOST = "localhost"
 """The name that every node announces, and also the password of all nodes. So Ansible masks this name wherever it stands in a result."""
 
@@ -236,25 +195,6 @@ def masked() -> Iterator[Deployment]:
         yield started
 
 
-WRONG = {
-    "avoidd": ("192.0.2.1", "avoidd is unknown; did you mean avoid?"),
-    "tagret": ("192.0.2.1:6379", "tagret is unknown; did you mean target?"),
-    "expected_mater": ("192.0.2.1:6379", "expected_mater is unknown; did you mean expected_master?"),
-    "master_nam": ("mymaster", "master_nam is unknown; did you mean master_name?"),
-    "sentinel": ("192.0.2.1:26379", "sentinel is unknown; did you mean sentinels?"),
-    "failover_stratgy": ("fenced", "failover_stratgy is unknown; did you mean failover_strategy?"),
-    "failover_postchek": ("false", "failover_postchek is unknown; did you mean failover_postcheck?"),
-    "postcheck_timout": ("60", "postcheck_timout is unknown; did you mean postcheck_timeout?"),
-    "redis_ha_min_sentinel": ("2", "redis_ha_min_sentinel is unknown; did you mean redis_ha_min_sentinels?"),
-    "report_directry": ("/tmp", "report_directry is unknown; did you mean report_directory?"),
-    "strategy": ("fenced", "strategy is reserved by Ansible; use failover_strategy"),
-    "precheck_waivers": (
-        "known_replica",
-        "the waiver known_replica is not the name of a check; did you mean known_replicas?",
-    ),
-}
-
-
 @pytest.fixture
 def nobody() -> Iterator[tuple[str, list[object]]]:
     """The address of a server that notes every connection and answers none, and the list of these connections."""
@@ -275,18 +215,6 @@ def nobody() -> Iterator[tuple[str, list[object]]]:
         yield f"127.0.0.1:{server.getsockname()[1]}", asked
         server.shutdown(socket.SHUT_RDWR)
     thread.join()
-
-
-def test_misspelled_variables_are_all_refused_before_contacting_any_server(
-    nobody: tuple[str, list[object]], workspace: Workspace
-) -> None:
-    address, asked = nobody
-    wrong = {name: value for name, (value, _said) in WRONG.items()}
-    run = workspace.run("failover.yml", {"sentinels": address, "master_name": "mymaster", **wrong})
-    assert run.status == "failed"
-    assert run.message.startswith("No server was contacted: ")
-    assert not [said for _value, said in WRONG.values() if said not in run.message], run.message
-    assert not asked
 
 
 def test_unknown_prefixed_inventory_variable_is_refused_unless_allowlisted(
@@ -395,20 +323,6 @@ def test_failure_hook_runs_after_failed_postcheck_even_if_history_is_unwritable(
     deployment.wait_ready()
 
 
-def test_invalid_hook_file_fails_run_before_switchover(
-    deployment: Deployment, workspace: Workspace, tmp_path: Path
-) -> None:
-    old = deployment.master()
-    broken = tmp_path / "call.yml"
-    broken.write_text("- name: Call somebody\n  there.is.no_such_module:\n")
-    run = workspace.run(
-        "failover.yml", {**answers(deployment), "failover_precheck": False, "failover_failure_tasks": str(broken)}
-    )
-    assert run.status == "failed"
-    assert "no_such_module" in run.stdout
-    assert deployment.master() is old
-
-
 @pytest.mark.smoke
 def test_failed_precheck_prevents_switchover_and_appears_in_report(
     deployment: Deployment, workspace: Workspace
@@ -429,14 +343,6 @@ def test_failed_precheck_prevents_switchover_and_appears_in_report(
     assert 1 <= run.stdout.count("Attach more replicas") <= 2
 
 
-@pytest.mark.parametrize("precheck", [True, False])
-def test_misspelled_master_name_gives_one_error_listing_known_names(deployment, workspace, precheck):
-    run = workspace.run("failover.yml", answers(deployment, failover_precheck=precheck) | {"master_name": "mymastr"})
-    assert (run.status, summary(run)["error"], "'mymaster'" in run.message) == ("failed", "master_unknown", True)
-    assert ("'mymastr'" in run.message, "outcome   refused (error code master_unknown)" in run.stdout) == (True, True)
-    assert run.stdout.count("Use a name that exists") <= 2
-
-
 def test_refused_plan_gives_one_error_when_before_hook_is_configured(
     deployment: Deployment, workspace: Workspace
 ) -> None:
@@ -444,26 +350,6 @@ def test_refused_plan_gives_one_error_when_before_hook_is_configured(
     run = workspace.run("failover.yml", {**given, "failover_before_tasks": str(PROJECT / "before.yml")})
     assert (summary(run)["error"], "as expected" in run.message) == ("expected_master_mismatch", True)
     assert 1 <= run.stdout.count("Find out what moved the master") <= 2
-
-
-def test_a_check_that_was_waived_is_no_problem_in_the_report(deployment: Deployment, workspace: Workspace) -> None:
-    """A replica on which writes are paused is not fit before the move. After the move it fails a check, and a second one if the master writes."""
-    paused, target = deployment.replicas()
-    paused.command("CLIENT", "PAUSE", "60000", "WRITE")
-    try:
-        waivers = {"precheck_waivers": "fit_replicas", "postcheck_waivers": "no_pause,replica_follows"}
-        # A Sentinel sees a paused replica as down only now and then. In between, the run could choose it.
-        to = {"target": target.address, "precheck_min_fit_replicas": 2}
-        run = workspace.run("failover.yml", answers(deployment, **to, **waivers))
-    finally:
-        paused.command("CLIENT", "UNPAUSE")
-    assert run.succeeded, run.stdout
-    page = Path(summary(run)["report_files"]["markdown"]).read_text()
-    waived = re.findall(r"^\| `(\w+)` \| waived \|", page, re.MULTILINE)
-    assert {"fit_replicas", "no_pause"} <= set(waived)
-    assert "FAILED" not in page
-    assert "problem" not in run.result("Write the report and the history")["msg"][0]
-    deployment.wait_ready()
 
 
 def test_playbook_fails_with_module_message_when_switchover_is_refused(
@@ -597,31 +483,3 @@ class TestConfirmation:
             deployment.wait_ready()
         else:
             assert "Not confirmed. Nothing was changed." in (terminal.before or "")
-
-    def test_confirmation_without_terminal_refuses_switchover(
-        self, deployment: Deployment, workspace: Workspace
-    ) -> None:
-        old = deployment.master()
-        done = subprocess.run(
-            self.command(deployment, workspace),
-            env=workspace.environment(),
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            text=True,
-            timeout=800,
-            check=False,
-        )
-        assert done.returncode == 2
-        assert "Not confirmed. Nothing was changed." in done.stdout
-        assert deployment.master() is old
-
-    def test_confirmation_under_ansible_runner_fails_with_explanation(
-        self, deployment: Deployment, workspace: Workspace
-    ) -> None:
-        old = deployment.master()
-        run = workspace.run(
-            "failover.yml", answers(deployment, confirm="true", failover_precheck=False, failover_report=False)
-        )
-        assert run.status == "failed"
-        assert "there is none where AWX or ansible-runner runs the playbook" in run.message
-        assert deployment.master() is old

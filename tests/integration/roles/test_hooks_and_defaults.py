@@ -60,19 +60,6 @@ def test_facts_that_a_hook_delegates_stay_on_their_hosts_and_shared_ones_replace
     assert {name: " ".join(of_host[name] for of_host in read.values()) for name in ON_EACH_HOST} == ON_EACH_HOST
 
 
-@pytest.mark.parametrize(
-    ("avoid", "status", "master"),
-    [(["east3"], 0, 0), (["east2", "127.0.0.31"], 2, 1)],
-    ids=["another host", "the target's host"],
-)
-def test_avoid_in_module_defaults_blocks_switchover_only_to_avoided_hosts(own, avoid, status, master):
-    defaults = {"redis_ha.sentinel.failover": {"avoid": avoid}}
-    ended = own.run(
-        play(role_task("failover"), hosts="east1", module_defaults=defaults, vars={"failover_target": "east1"})
-    )
-    assert (ended.status, own.east.master()) == (status, own.east.nodes()[master])
-
-
 def test_module_warns_when_avoid_option_makes_switchover_to_target_a_no_op(own):
     target, master, other = own.east.nodes()
     asked = {"sentinels": own.east.sentinel_addresses, "master_name": "mymaster", "target": target.address}

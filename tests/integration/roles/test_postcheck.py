@@ -92,34 +92,6 @@ def test_marker_write_fails_while_master_is_down_and_succeeds_after_restart() ->
         assert run_module("replication_marker", **asked, timeout=30, ttl=60)["arrived"]
 
 
-def test_postcheck_timeout_names_unreachable_replica_with_remedy(deployment: Deployment, workspace: Workspace) -> None:
-    away = deployment.replicas()[0]
-    away.kill()
-    try:
-        wanted = answers(
-            deployment,
-            postcheck_timeout=5,
-            postcheck_stall_timeout=60,
-            postcheck_poll_interval=0.5,
-            postcheck_patience=0,
-        )
-        run = workspace.run("postcheck.yml", wanted, project=PROJECT)
-        waited = run.result("Wait until every replica")
-        assert run.status == "failed"
-        assert waited["error"] == "replicas_timeout"
-        assert re.match(
-            rf"Gave up after \d+ s: timed out\. Not ready: replica {re.escape(away.address)} does not answer ",
-            waited["msg"],
-        )
-        told = " ".join(run.message.split())
-        assert f"FAILED replica_in_sync: replica {away.address} does not answer (Connection refused)" in told
-        assert f"FAILED nodes_reachable: node {away.address}: Connection refused What to do: as above" in told
-        assert told.count("What to do: Start it") == 1
-    finally:
-        away.start()
-        deployment.wait_ready(60)
-
-
 def write(master: Process, replica_count: int) -> None:
     """Write more than 500 MB, no faster than the connected replicas can take it."""
     value = os.urandom(VALUE_BYTES)

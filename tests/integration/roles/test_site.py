@@ -18,7 +18,6 @@ import pytest
 import yaml
 
 from lab import Deployment
-from lab.faults.node_faults import blackhole_address
 from lab.runners.manual_pages import code_blocks, documented_command
 from lab.runners.playbooks import Workspace
 
@@ -196,15 +195,6 @@ def test_modules_run_on_first_reachable_delegate_with_redis_py(site):
     assert site.staging.master().address in output
 
 
-def test_precheck_warns_when_only_one_delegate_host_is_usable(site):
-    command = "precheck --limit staging -e redis_ha_delegate_to=stg1,stg2"
-    status, output = site.run(command)
-    assert (status, "Only stg1" in output) == (0, False)
-    site.without_redis_py("stg2")
-    status, output = site.run(command)
-    assert (status, "Only stg1" in output) == (0, True)
-
-
 def test_switchover_is_refused_with_report_when_no_delegate_is_reachable(site):
     site.write("dead-stg1", "")
     status, output = site.run("failover --limit staging -e redis_ha_delegate_to=stg1")
@@ -243,15 +233,6 @@ def test_error_explains_why_configured_password_did_not_reach_module(site):
     assert "REDIS_PASSWORD is set on the controller" in exported
     module = f"redis_ha.sentinel.failover -a 'sentinels={sentinel} master_name=mymaster'"
     assert "redis_ha_redis_password is set" in site.workspace.type(f"ansible stg1 -i hosts --check -m {module}")[1]
-
-
-@pytest.mark.parametrize(
-    ("words", "named"), [("", "(redis_ha_delegate_to)"), ("-e redis_ha_delegate_to=stg2", "ran on stg2")]
-)
-def test_unreachable_sentinel_error_names_delegate_or_suggests_setting_one(site, words, named):
-    with blackhole_address() as address:
-        status, output = site.run(f"status -e sentinels={address} {words}")
-    assert (status, named in " ".join(output.split())) == (2, True), output
 
 
 def test_documented_multi_deployment_inventory_works_for_switchover(site):

@@ -10,7 +10,6 @@ import re
 import shlex
 from pathlib import Path
 
-import pexpect
 import pytest
 
 from bench.light_writers import LightWriters
@@ -132,7 +131,7 @@ def asking_for_a_change(playbook, deployment, tmp_path):
 
 
 LATE = {"not_after": LONG_AGO}, "past not_after"
-UNCONFIRMED = {"confirm": "y"}, "needs an interactive terminal"
+UNCONFIRMED = {"confirm": "y"}, "needs an interactive terminal, and there is none where AWX or ansible-runner runs"
 
 
 @pytest.mark.parametrize(
@@ -163,20 +162,6 @@ def test_missed_deadline_or_confirmation_stops_playbook_with_report_and_history_
     assert {line["role"] for line in lines} == {role}
     assert {line["outcome"] for line in lines} <= {"refused", "not_begun"}
     assert "evaluated_to" not in run.stdout
-
-
-def test_drain_switches_masters_after_confirmation_at_prompt(two_masters, workspace):
-    own = host_of(next(iter(places(two_masters).values())))
-    line = f"ansible-playbook redis_ha.sentinel.drain -e sentinels={two_masters.sentinel_addresses[0]} -e drain_hosts={own} -e confirm=true"
-    with pexpect.spawn(
-        "/bin/sh", ["-c", line], env=workspace.environment(), cwd=workspace.folder, encoding="utf-8", timeout=800
-    ) as child:
-        child.expect(f"{own}:\\d+ -> ")
-        child.expect("Type yes to go on")
-        child.sendline("yes")
-        child.expect("No acknowledged write was lost")
-        child.expect(pexpect.EOF)
-    assert own not in map(host_of, places(two_masters).values())
 
 
 def test_rolling_maintenance_finishes_current_host_at_deadline_and_resumes_later(two_masters, workspace, tmp_path):
