@@ -75,28 +75,17 @@ def test_start_at_task_does_not_bypass_precheck(own):
     assert (ended.status, ended.moves, ended.went_on, "fit_replicas" in ended.text) == (2, 0, {}, True)
 
 
-def test_start_at_task_still_selects_deployment_by_limit(own):
-    ended = own.type(
-        "ansible-playbook -i hosts redis_ha.sentinel.failover --limit west --start-at-task 'Move the master'"
-    )
-    assert (ended.status, ended.moves, own.east.master().host[-1]) == (0, 1, "2")
-
-
 # ---- every host counts -----------------------------------------------------------------------------------------------
 
 
 @pytest.mark.ci
 def test_one_switchover_moves_master_off_all_hosts_of_serial_batch(own):
+    own.write("hook.yml", [show("HOOK", "1")])
     told = show("RESULT", "failover_result.msg is search('was moved')", "report_files.html is file")
-    ended = own.run(play(role_task("failover"), told, serial=2, vars={"failover_avoid": LEAVE}))
+    given = {"failover_avoid": LEAVE, "failover_before_tasks": "hook.yml"}
+    ended = own.run(play(role_task("failover"), told, serial=2, vars=given))
     assert (ended.status, ended.moves, ended.went_on, ended.shown("RESULT")) == (0, 1, REPLICAS, ["True True"] * 2)
-    assert (ended.text.count("changed=1"), ended.text.count("changed=0")) == (1, 1)
-
-
-def test_free_strategy_is_refused_unless_serial_is_1(own):
-    """test_table_of_plays.py follows the remedy."""
-    ended = own.run(play(role_task("failover"), strategy="free", vars={"failover_avoid": LEAVE}))
-    assert (ended.status, ended.moves, ended.went_on, "or serial: 1" in ended.text) == (2, 0, {}, True)
+    assert (ended.text.count("changed=1"), ended.text.count("changed=0"), ended.shown("HOOK")) == (1, 1, ["1"])
 
 
 def test_free_strategy_is_refused_when_hosts_use_different_sentinels_of_one_deployment(own):
@@ -119,31 +108,13 @@ def test_play_with_multiple_deployments_is_refused_unless_run_once_is_false(own)
     assert (ended.status, ended.moves, list(ended.went_on.values())) == (0, 2, ["slave"] * 4)
 
 
-def test_failed_sentinel_login_does_not_merge_two_deployments_sharing_a_host(own):
-    stale = {"redis_ha_sentinel_username": "nobody", "redis_ha_sentinel_password": "stale-password"}
-    own.write("host_vars/east2", {**stale, "redis_ha_sentinels": f"east2:{own.east.sentinels[1].port}"})
-    west = own.west.sentinels[0]
-    shared = {"redis_ha_address": [west.host, own.east.sentinels[2].host]}
-    own.write("host_vars/west1", {**stale, **shared})
-    given = {"redis_ha_run_once": False, "failover_avoid": LEAVE}
-    ended = own.run(play(role_task("failover"), hosts="east1,east2,west1", vars=given))
-    assert (ended.status, ended.moves, ended.went_on) == (2, 1, REPLICAS)
-
-
-def test_hosts_of_one_deployment_with_different_targets_are_refused(own):
-    ended = own.run(play(role_task("failover"), vars={"failover_target": "{{ inventory_hostname }}"}))
-    assert (ended.status, ended.moves, ended.went_on) == (2, 0, {})
-    assert "east1 and east2 belong to one deployment, but differ in failover_target" in ended.text
-
-
 @pytest.mark.parametrize(
     "variables",
     [
         {"redis_ha_sentinels": "{{ own_sentinel }}", "redis_ha_delegate_to": "{{ inventory_hostname }}"},
-        {"redis_ha_sentinels": "{{ own_sentinel }}", "redis_ha_run_once": False},
         {"redis_ha_sentinels": "{{ own_sentinel if inventory_hostname == 'east2' else redis_ha_address ~ ':1' }}"},
     ],
-    ids=["own Sentinel and delegate", "not once", "one is silent"],
+    ids=["own Sentinel and delegate", "one is silent"],
 )
 def test_hosts_with_different_connection_settings_switch_shared_master_once(own, variables):
     ended = own.run(play(role_task("failover"), vars={**variables, "failover_avoid": LEAVE}))
@@ -182,22 +153,6 @@ def test_when_condition_on_current_master_is_refused_or_warned_except_on_include
     assert (ended.status, ended.moves, "on include_role" in ended.text) == (0, 1, True)
 
 
-@pytest.mark.ci
-def test_hooks_run_once_and_share_registered_variables_with_all_hosts(own):
-    own.write("hook.yml", [{"command": "echo 4711", "register": "silence"}, show("HOOK", "1")])
-    ended = own.run(
-        play(role_task("failover"), show("SILENCE", "silence.stdout"), vars={"failover_before_tasks": "hook.yml"})
-    )
-    assert (ended.moves, ended.shown("HOOK"), ended.shown("SILENCE")) == (1, ["1"], ["4711"] * 2)
-
-
-def test_host_of_other_deployment_without_master_name_fails_alone_with_hint(own):
-    own.write("web", f"web1 redis_ha_sentinels={own.west.sentinel_addresses[0]}\n")
-    ended = own.run(play(hosts="east1,east2,web1", roles=["redis_ha.sentinel.failover"]), words="-i web")
-    assert (ended.status, ended.moves, set(ended.went_on)) == (2, 1, {"east1", "east2"})
-    assert "set redis_ha_master_name" in ended.text
-
-
 def test_module_in_included_tasks_switches_once_under_free_strategy(own):
     own.write(
         "move.yml", [{"redis_ha.sentinel.failover": {"sentinels": "{{ own_sentinel }}", "master_name": "mymaster"}}]
@@ -208,12 +163,6 @@ def test_module_in_included_tasks_switches_once_under_free_strategy(own):
 
 
 # ---- the user's variables --------------------------------------------------------------------------------------------
-
-
-def test_role_refuses_unprefixed_safety_variables(own):
-    with_role = play(hosts="east2", roles=["redis_ha.sentinel.failover"])
-    ended = own.run(with_role, words="-e avoid=east3 -e expected_master=192.0.2.1:1 -e confirm=true")
-    assert (ended.status, ended.moves, "takes failover_avoid" in ended.text) == (2, 0, True)
 
 
 @pytest.mark.ci

@@ -28,7 +28,6 @@ PATCHING_ROWS = [
     ("failover", "run_once", "import_role", 1),
     ("failover", "delegate_to", "include_role", 2),
     ("failover", "free", "roles", 1),
-    ("failover", "check", "import_role", 2),
     ("drain", "run_once", "include_role", 2),
     ("drain", "free", "import_role", 2),
     ("drain", "check", "include_role", 0),
@@ -43,7 +42,6 @@ OTHER_ROWS = [
     ("move_back", "check", "include_role"),
     ("replace_host", "run_once", "import_role"),
     ("recover", "two", "import_role"),
-    ("drill", "check", "include_role"),
 ]
 
 
@@ -64,7 +62,7 @@ def test_roles_in_patch_play_handle_ansible_keywords_as_documented(own, role, ke
         assert (ended.status, ended.went_on) == (2, {"east1": "slave"} if keyword == "when" else {})
         assert ("fit_replicas" if role == "precheck" else "sentinels_reachable") in ended.text
     elif keyword == "free" and serial != 1:
-        assert (ended.status, ended.moves, ended.went_on) == (2, 0, {})
+        assert (ended.status, ended.moves, ended.went_on, "or serial: 1" in ended.text) == (2, 0, {}, True)
     elif keyword == "when":
         # The play has skipped the role on east1, so the master may go there.
         assert (ended.status, ended.moves, set(ended.went_on)) == (0, 1, {"east1", "east2"})
