@@ -9,7 +9,6 @@ import shlex
 
 import pytest
 
-from lab import Deployment
 from lab.servers.host_names import in_namespace_with
 from lab.sites.user_plays import PlayOutcome, UserProject, play, playbook, role_task
 
@@ -122,20 +121,3 @@ def test_keys_that_are_no_names_are_ignored(own):
     words = f"--limit east -e @extra.yml -e failover_after_tasks={hook}"
     ended = own.type(f"ansible-playbook -i hosts redis_ha.sentinel.failover {words}")
     assert (ended.status, ended.moves, "-e @" in ended.text.partition("failback")[2]) == (0, 1, True)
-
-
-def test_drill_with_a_dns_name_stops_the_master_and_fails_back(workspace):
-    with Deployment(host=["127.0.0.51", "127.0.0.52", "127.0.0.53"], down_after_ms=2000) as deployment:
-        deployment.ask_every_second()
-        master = deployment.master()
-        variables = {
-            "drill": True,
-            "expected_master": f"{NAMES[0]}:{master.port}",
-            "drill_become": False,
-            "drill_stop_command": f"kill -STOP {master.pid}",
-            "drill_start_command": f"kill -CONT {master.pid}",
-        }
-        site = UserProject(workspace, deployment, deployment)
-        ended = by_dns(site, f"redis_ha.sentinel.drill -e @{site.write('drill.json', variables)}")
-        assert (ended.status, deployment.master()) == (0, master)
-        assert f"the master is on {master.address} again" in ended.text

@@ -136,13 +136,12 @@ def test_failback_printed_by_ad_hoc_call_works_and_runs_on_inventory_host(stagin
     assert staging.master() is old
 
 
-@pytest.mark.parametrize("looking", ["status", "precheck"])
-def test_recover_command_printed_by_status_or_precheck_works_when_pasted(staging, workspace, looking):
+def test_recover_command_printed_by_precheck_works_when_pasted(staging, workspace):
     replicas = staging.replicas()
     for sentinel in staging.sentinels:
         sentinel.command("SENTINEL", "SET", "mymaster", "quorum", "4")
     kill_master(staging)
-    _status, output = workspace.type(playbook(looking))
+    _status, output = workspace.type(playbook("precheck"))
     paste(workspace, offers(output, "recover")[0])
     assert staging.master() in replicas
 

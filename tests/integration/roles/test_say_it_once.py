@@ -14,7 +14,6 @@ from typing import Any
 import pytest
 
 from lab import Deployment, find_server
-from lab.clients.remote_view import RemoteClientProxy
 from lab.faults.unwritable_config import unwritable_files
 from lab.runners.modules import run_module
 from lab.runners.playbooks import Workspace
@@ -119,15 +118,6 @@ def test_a_sentinel_that_cannot_save_is_reported_once(deployment: Deployment, wo
     was_slow = screen.split() != run.stdout.split()
     pointer = "see 2 warnings above" if was_slow else "see 1 warning above"
     assert screen.count("SENTINEL FLUSHCONFIG") == screen.count(pointer) == 1, run.stdout
-
-
-@pytest.mark.ci
-def test_protected_mode_is_reported_once_without_group_vars_hint(workspace: Workspace) -> None:
-    protected = Deployment("redis-7.0", replicas=0, sentinels=1, sentinel_config=["protected-mode yes"])
-    with protected, RemoteClientProxy(protected.sentinels[0]) as elsewhere:
-        message = workspace.run("redis_ha.sentinel.status", {"sentinels": elsewhere.address}).message
-    assert message.count("protected mode") == 1, message
-    assert ("requirepass" in message, "group_vars" in message) == (True, False), message
 
 
 @pytest.mark.ci

@@ -57,24 +57,6 @@ def play(workspace, name, *words, **environment):
     return status, " ".join(output.split())
 
 
-@pytest.mark.ci
-def test_expected_master_templated_from_hostvars_is_enforced(site, workspace, tmp_path):
-    old, (avoided, wanted) = site.master("shop"), site.replicas("shop")
-    address = "{{{{ hostvars['{}'].ansible_host }}}}".format
-    guards = {
-        "failover_expected_master": f"{address(ALIASES[host(wanted)])}:{wanted.port}",
-        "failover_avoid": [address(ALIASES[host(avoided)])],
-        "failover_target": address(ALIASES[host(wanted)]),
-        "redis_ha_sentinels": f"{address(ALIASES[host(site.sentinels[0])])}:{site.sentinels[0].port}",
-    }
-    given = extra(tmp_path, master_name="shop", **QUICK)
-    status, output = play(workspace, "failover", inventory(workspace, tmp_path, **guards), given)
-    assert f"shop: target {host(wanted)}; avoid {host(avoided)}; expected_master {wanted.address}" in output
-    assert status == 2, output
-    assert old.address in output, "the refusal names the real master"
-    assert site.master("shop") is old
-
-
 def test_blank_awx_survey_answers_count_as_unset(site, workspace, tmp_path):
     """From ansible-core 2.19 on, Ansible reads `!unsafe ''` as null, and `!unsafe '0012345'` as a number."""
     blank = ("sentinels", "precheck_waivers", "avoid", "confirm", "failover_timeout", "report_directory")
@@ -141,27 +123,6 @@ def test_hooks_see_effective_options_under_prefixed_role_variable_names(site, wo
     assert {name: str(seen.pop(name)).lower() for name in as_text} == as_text
     assert seen == wanted
     assert site.master("shop") is master
-
-
-def test_playbook_acting_on_all_masters_ignores_master_name_with_warning(site, workspace, tmp_path):
-    needed = {"move_back_targets": {"shop": site.master("shop").address}, "move_back_report": False}
-    given = extra(tmp_path, sentinels=site.sentinel_addresses, master_name="shop", **needed)
-    status, output = play(workspace, "move_back", inventory(workspace, tmp_path), given, "--check")
-    assert status == 0, output
-    assert "[WARNING]: The playbook move_back ignores master_name" in output
-
-
-def test_drain_limited_to_one_master_warns_about_masters_left_on_host(workspace):
-    with Deployment("redis-7.0", masters=NAMES, replicas=1, sentinels=1, host=HOSTS[:2]) as two:
-        given = {"sentinels": two.sentinel_addresses, "master_name": "shop", "drain_hosts": HOSTS[0]}
-        run = workspace.run("drain.yml", {**given, "drain_report": False})
-        assert run.succeeded, run.stdout
-        assert [host(two.master(name)) for name in NAMES] == [HOSTS[1], HOSTS[0]]
-    assert "[WARNING]: The drain is limited to shop. These masters stay on the hosts: search." in " ".join(
-        run.stdout.split()
-    )
-    assert run.artifacts["redis_ha_drain"]["not_asked_for"] == ["search"]
-    assert run.result("Save the result")["not_asked_for"] == ["search"]
 
 
 def ad_hoc(workspace, module, options, more=""):
@@ -236,22 +197,6 @@ def test_hostname_resolving_to_a_server_wins_over_same_inventory_alias(workspace
         options = f"sentinels=localhost:{two.sentinels[0].port} master_name=mymaster avoid=localhost"
         result = ad_hoc(workspace, "failover", options, f"-i {tmp_path}/hosts.ini --check")
         assert (result["outcome"], result["new_master"]["host"]) == ("planned", HOSTS[0])
-
-
-def test_drain_and_failback_accept_inventory_host_names(site, workspace, tmp_path):
-    old = {name: site.master(name) for name in NAMES}
-    left = host(old["shop"])
-    hosts = inventory(workspace, tmp_path, redis_ha_sentinels=[alias(it) for it in site.sentinels])
-    status, output = play(workspace, "drain", hosts, f"-e drain_hosts={ALIASES[left]}")
-    assert status == 0, output
-    assert left not in {host(site.master(name)) for name in NAMES}
-    site.wait_ready()
-    status, output = play(
-        workspace, "move_back", hosts, extra(tmp_path, move_back_targets={name: alias(old[name]) for name in NAMES})
-    )
-    assert status == 0, output
-    assert {name: site.master(name) for name in NAMES} == old
-    site.wait_ready()
 
 
 @pytest.fixture

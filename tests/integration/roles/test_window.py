@@ -103,6 +103,9 @@ def test_drain_honors_avoid_option_and_takes_master_name_only_from_extra_vars(tw
     assert run.succeeded, run.stdout
     assert (places(two_masters)[first], host_of(places(two_masters)[second])) == (before[first], wanted)
     assert f"These masters were not selected, and may still be on the hosts: {first}." in run.stdout
+    warning = f"[WARNING]: The drain is limited to {second}. These masters stay on the hosts: {first}."
+    assert warning in " ".join(run.stdout.split())
+    assert run.artifacts["redis_ha_drain"]["not_asked_for"] == run.result("Save the result")["not_asked_for"] == [first]
 
 
 def asking_for_a_change(playbook, deployment, tmp_path):

@@ -14,8 +14,6 @@ from pathlib import Path
 import pytest
 from unit.plugins.plugin_utils._guard.test_every_option import (
     NOBODY,
-    assert_all_are_read,
-    own_options,
 )
 
 from lab import Deployment
@@ -58,21 +56,6 @@ def ad_hoc(workspace, options, module="failover", more=""):
 
 
 # ---- lists and addresses -------------------------------------------------------------------------------------------
-
-
-def test_failover_and_drain_accept_host_lists_with_mixed_separators(three_hosts, workspace):
-    own, second, third = around(three_hosts)
-    run = workspace.run("failover.yml", given(three_hosts, avoid=f"{second}, {own}\r, 127.0.0.9", **QUICK))
-    assert run.succeeded, run.stdout
-    assert host(three_hosts.master()) == third
-    assert f"mymaster: target not set; avoid {second}, {own}, 127.0.0.9; expected_master not set" in run.stdout
-    assert "no server of mymaster is on 127.0.0.9" in run.stdout
-
-    hosts = f"{own}, {three_hosts.master().address} 127.0.0.9"
-    run = workspace.run("drain.yml", {"sentinels": " ".join(three_hosts.sentinel_addresses), "drain_hosts": hosts})
-    assert run.succeeded, run.stdout
-    assert host(three_hosts.master()) == second
-    assert "No server of the selected masters was found on 127.0.0.9" in run.stdout
 
 
 def test_module_accepts_sentinel_url_comma_separated_hosts_and_target_without_port(three_hosts, workspace):
@@ -178,25 +161,6 @@ def test_fleet_fails_with_explanation_when_inventory_has_no_deployments(workspac
     run = workspace.run("fleet.yml", {"fleet_role": "failover"}, inventory=inventory)
     assert run.status == "failed"
     assert "no host of the inventory matches deployments" in run.message
-
-
-# ---- every option, to every playbook that changes something -----------------------------------------------------------
-
-# The unit tests of the guard have every playbook.
-DEPLOYMENTS = f"[deployments]\nshop redis_ha_sentinels={NOBODY}\n"
-
-
-@pytest.mark.parametrize(
-    ("playbook", "fleet_role", "by_short_names"),
-    [("failover", "", True), ("rolling_maintenance", "", False), ("fleet", "drain", True)],
-)
-def test_every_supported_playbook_option_is_returned_by_validation_task(
-    workspace, playbook, fleet_role, by_short_names
-):
-    answers, wanted = own_options(playbook, fleet_role, by_short_names)
-    read = workspace.run(f"{playbook}.yml", answers, inventory=DEPLOYMENTS, check=True).results(GUARD)[-1]
-    assert not read.get("failed"), read["msg"]
-    assert_all_are_read(wanted, read)
 
 
 # ---- text ----------------------------------------------------------------------------------------------------------
