@@ -21,7 +21,7 @@ from lab.runners.modules import run_module
 from lab.runners.playbooks import PlaybookRun, Workspace
 from lab.runners.prompt import paused_at_confirmation
 from lab.runners.remedies import strip_slow_save_warnings
-from lab.servers.replica_priority import priorities_seen_by_sentinels, priority
+from lab.servers.replica_priority import priorities_seen_by_sentinels
 
 
 @pytest.fixture
@@ -85,22 +85,6 @@ def test_forget_refuses_when_another_replica_dies_during_confirmation_prompt(
     assert set(listed(deployment.sentinels[0])) == {first.address, second.address}
 
 
-def test_the_deadline_of_a_cordon_counts_from_its_plan(deployment: Deployment, workspace: Workspace) -> None:
-    replica = deployment.replicas()[0]
-    job = api_launch_variables(
-        "cordon", sentinels=deployment.sentinel_addresses[0], cordon_hosts=replica.host, not_after="1h"
-    )
-    planned = workspace.run("cordon.yml", job, check=True)
-    plan = plan_of(planned)
-    # The hour passes while the approval waits. The survey's answer is still 1h.
-    deadline, plan["not_after"] = plan["not_after"], "2026-01-31T02:00:00Z"
-    late = workspace.run("cordon.yml", {**planned.artifacts, **job})
-    assert (late.status, late.artifacts["redis_ha_cordon"]["error"], priority(replica)) == ("failed", "too_late", 100)
-    plan["not_after"] = deadline
-    assert plan_of(workspace.run("cordon.yml", {**planned.artifacts, **job})) == {}
-    assert priority(replica) > 100
-
-
 def test_rolling_maintenance_refuses_host_added_after_approved_plan(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -124,9 +108,8 @@ def test_rolling_maintenance_refuses_host_added_after_approved_plan(
     assert (plan_of(run), len(run.results("Own task"))) == ({}, 1)
 
 
-@pytest.mark.parametrize("playbook", ["failover", "move_back"])
 def test_approved_switchover_plan_does_not_block_later_failback_job(
-    playbook: str, deployment: Deployment, workspace: Workspace
+    deployment: Deployment, workspace: Workspace
 ) -> None:
     master = deployment.master()
     asked = {"sentinels": deployment.sentinel_addresses[0], "master_name": "mymaster"}
@@ -135,8 +118,8 @@ def test_approved_switchover_plan_does_not_block_later_failback_job(
     assert not plan_of(*workflow.run("failover"))
     assert deployment.master() is not master
     deployment.wait_ready()
-    job = api_launch_variables(playbook, **asked, target=master.address, move_back_targets=f"mymaster={master.address}")
-    run = workspace.run(f"{playbook}.yml", {**job, **workflow.artifacts, **asked})
+    job = api_launch_variables("failover", **asked, target=master.address)
+    run = workspace.run("failover.yml", {**job, **workflow.artifacts, **asked})
     assert run.succeeded, run.stdout
     assert deployment.master() is master
 

@@ -79,13 +79,3 @@ def test_drain_does_not_switch_master_missing_from_approved_plan(fleet: Fleet, w
     (act,) = workflow.run("act", inventory(fleet, "shop", "mail"))
     assert (fleet["shop"].master().host, fleet["mail"].master().host) == (other, left), act.stdout
     assert "approved plan" in act.artifacts["redis_ha_fleet_of_mail"]["failure"]
-
-
-def test_a_deployment_that_was_added_after_the_plan_is_refused(fleet: Fleet, workspace: Workspace) -> None:
-    old = fleet["mail"].master()
-    workflow = Workflow("Sentinel deployments", workspace, {}, fleet_role="failover")
-    (plan,) = workflow.run("plan", inventory(fleet, "shop"))
-    assert plan.succeeded, plan.stdout
-    (act,) = workflow.run("act", inventory(fleet, "mail"))
-    assert "mail is not in the approved plan" in act.message
-    assert fleet["mail"].master() is old

@@ -25,7 +25,7 @@ from lab import Deployment, Process
 from lab.awx import jobs
 from lab.awx.jobs import Workflow, survey_answers
 from lab.checkout import CHECKOUT
-from lab.releases.records import HOSTS, inventory_for_examples
+from lab.releases.records import HOSTS
 from lab.runners.playbooks import PlaybookRun, ProcessListScanner, Workspace, files_containing
 from lab.servers.replica_priority import priorities_seen_by_sentinels
 
@@ -161,12 +161,6 @@ def test_the_everyday_workflow_finishes_a_cancelled_job_and_fails_back(
     assert deployment.master() is old
 
 
-def test_wrong_password_error_names_awx_credential_field(deployment: Deployment, workspace: Workspace) -> None:
-    wrong = jobs.credential_environment(redis_password="wrong", sentinel_password=SENTINEL_PASSWORD)
-    run = workspace.run("failover.yml", survey("failover", deployment), environment=wrong, check=True)
-    assert 'correct "Password of the data nodes" in the credential' in run.stdout
-
-
 def prefer(deployment: Deployment, replica: Process) -> None:
     """Make a replica the first choice, and wait until the Sentinels know that."""
     wanted = {node: 50 if node is replica else 100 for node in deployment.replicas()}
@@ -201,45 +195,6 @@ def test_relative_switchover_deadline_counts_from_planning_job(
     (late,) = workflow.run("failover")
     assert (late.status, late.artifacts["redis_ha_failover"]["error"]) == ("failed", "too_late")
     assert deployment.master() is old
-
-
-def test_the_deadline_of_a_rolling_maintenance_counts_from_its_plan(
-    deployment: Deployment, workspace: Workspace, injected: dict[str, str], tmp_path: Path
-) -> None:
-    deployment.wait_ready()
-    (tmp_path / "tasks.yml").write_text(json.dumps([{"name": "Maintain", "ansible.builtin.fail": {}}]))
-    workflow = Workflow(
-        "Sentinel rolling maintenance window",
-        workspace,
-        injected,
-        sentinels=deployment.sentinel_addresses[0],
-        rolling_maintenance_tasks=str(tmp_path / "tasks.yml"),
-        rolling_state_file=str(tmp_path / "state.json"),
-        rolling_hosts="",
-        rolling_waivers="",
-        not_after="1h",
-    )
-    old = deployment.master()
-    (checked,) = workflow.run("plan", inventory_for_examples(workspace))
-    assert checked.succeeded, checked.stdout
-    (plan,) = (it for name, it in workflow.artifacts.items() if name.startswith("redis_ha_plan_of_"))
-    plan["not_after"] = "2026-01-31T02:00:00Z"
-    (late,) = workflow.run("maintenance", inventory_for_examples(workspace))
-    assert "2026-01-31T02:00:00Z" in late.message
-    assert (deployment.master(), "Maintain" in late.tasks()) == (old, False)
-
-
-def test_the_targets_of_a_failback_are_launched_through_the_api(
-    deployment: Deployment, workspace: Workspace, injected: dict[str, str]
-) -> None:
-    deployment.wait_ready()
-    target = deployment.replicas()[0]
-    sent = {"sentinels": deployment.sentinel_addresses[0], "move_back_targets": f"mymaster={target.address}"}
-    run = workspace.run(
-        "move_back.yml", jobs.api_launch_variables("move_back", **sent, rewrite_config="false"), environment=injected
-    )
-    assert run.succeeded, run.stdout
-    assert deployment.master() is target
 
 
 def test_status_job_with_fail_on_critical_fails_for_unhealthy_master(

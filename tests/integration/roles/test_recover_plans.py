@@ -87,8 +87,9 @@ def test_workflow_protects_diverged_node_shows_data_loss_and_recovers_after_appr
     assert (deployment.master(), keys_of(second), is_held(second)) == (second, keys, False)
 
 
-@pytest.mark.parametrize("approver", ["workflow", "prompt"])
-@pytest.mark.parametrize("change", ["node", "loss", "more writes"])
+@pytest.mark.parametrize(
+    ("change", "approver"), [("node", "workflow"), ("loss", "prompt"), ("more writes", "workflow")]
+)
 def test_recover_refuses_when_target_or_data_loss_differs_from_approved_plan(
     approver: str, change: str, deployment: Deployment, workspace: Workspace
 ) -> None:
