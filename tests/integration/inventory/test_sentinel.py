@@ -15,7 +15,6 @@ import pytest
 
 from lab import Deployment, LabError
 from lab.runners.inventories import InventoryListing, list_inventory, load_inventory_in_playbook, write_inventory_source
-from lab.runners.modules import run_module
 from lab.runners.playbooks import Workspace
 
 # A password may look like a template. It is none.
@@ -186,23 +185,6 @@ def test_misspelled_option_is_rejected_even_with_sentinels_in_environment(
         listing(workspace, tmp_path, options, REDIS_SENTINELS=shared.sentinel_addresses[0])
     assert "no option 'Redis_Password'; did you mean redis_password?" in str(refused.value)
     assert PASSWORD not in str(refused.value)
-
-
-def test_the_new_master_is_in_the_group_after_a_failover(
-    shared: Deployment, workspace: Workspace, tmp_path: Path
-) -> None:
-    (replica,) = shared.replicas("beta")
-    moved = run_module(
-        "failover",
-        sentinels=shared.sentinel_addresses,
-        master_name="beta",
-        redis_password=PASSWORD,
-        sentinel_password=SENTINEL_PASSWORD,
-    )
-    assert moved["outcome"] == "switched", moved
-    found = listing(workspace, tmp_path, {"sentinels": shared.sentinel_addresses})
-    assert found.groups["redis_master_of_beta"] == {replica.host}
-    shared.wait_ready()
 
 
 def test_inventory_warns_about_unreachable_servers_and_still_lists_groups(

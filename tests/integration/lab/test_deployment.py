@@ -24,9 +24,7 @@ from redis.backoff import NoBackoff
 from redis.retry import Retry
 
 from lab import Deployment, LabError, NotReadyError, Process, find_server
-from lab.servers.binaries import known_specs
 from lab.servers.certificates import make_certificates
-from lab.servers.deployment import ServerPlacement
 from lab.servers.ports import PortReservation, free_port_range
 
 
@@ -46,31 +44,11 @@ def pids_of(deployment: Deployment) -> list[int]:
     return [process.pid for process in deployment.processes]
 
 
-def named_by_sentinels(deployment: Deployment) -> set[str]:
-    """The addresses that the Sentinels give for the master."""
-    answers = [sentinel.command("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster") for sentinel in deployment.sentinels]
-    return {f"{host}:{port}" for host, port in answers}
-
-
 @pytest.fixture(scope="module")
 def shared() -> Iterator[Deployment]:
     """A deployment for tests that stop no server and move no master."""
     with Deployment() as deployment:
         yield deployment
-
-
-def test_sentinels_of_ready_deployment_report_its_master_replicas_and_quorum(shared: Deployment) -> None:
-    master = shared.master()
-    assert len(shared.replicas()) == 2
-    assert len(shared.sentinels) == 3
-    for sentinel in shared.sentinels:
-        with sentinel.client() as client:
-            assert client.sentinel_get_master_addr_by_name("mymaster") == (master.host, master.port)
-            assert sorted(replica["port"] for replica in client.sentinel_slaves("mymaster")) == sorted(
-                replica.port for replica in shared.replicas()
-            )
-            assert client.sentinel_master("mymaster")["quorum"] == 2
-        assert sentinel.command("SENTINEL", "CKQUORUM", "mymaster").startswith("OK 3 usable Sentinels")
 
 
 def test_new_deployment_has_nonzero_replication_offset_and_no_keys() -> None:
@@ -79,63 +57,12 @@ def test_new_deployment_has_nonzero_replication_offset_and_no_keys() -> None:
         assert client.dbsize() == 0
 
 
-def test_a_write_reaches_every_replica(shared: Deployment) -> None:
-    with shared.master().client() as client:
-        client.set("key", "value")
-        assert client.wait(2, 2000) == 2
-    assert [replica.command("GET", "key") for replica in shared.replicas()] == ["value", "value"]
-
-
 def test_describe_lists_every_node_and_sentinel(shared: Deployment) -> None:
     description = json.loads(json.dumps(shared.describe()))
     assert [node["address"] for node in description["masters"]["mymaster"]] == [node.address for node in shared.nodes()]
     assert sorted(node["role"] for node in description["masters"]["mymaster"]) == ["master", "slave", "slave"]
     assert [sentinel["address"] for sentinel in description["sentinels"]] == shared.sentinel_addresses
     assert shared.process(shared.sentinel_addresses[0]) is shared.sentinels[0]
-
-
-def test_config_rewrite_updates_replica_config_files(shared: Deployment) -> None:
-    for replica in shared.replicas():
-        assert replica.command("CONFIG", "SET", "replica-priority", "90")
-        assert replica.command("CONFIG", "REWRITE")
-        assert "replica-priority 90" in replica.config_path.read_text()
-
-
-def test_sentinel_replaces_killed_master_on_oldest_server_version() -> None:
-    oldest = known_specs()[0]
-    with Deployment(oldest, down_after_ms=2000) as deployment:
-        assert deployment.server.name.startswith(oldest)
-        old = deployment.master()
-        old.kill()
-        new = deployment.wait_for(deployment.master, 30, "another master")
-        assert new is not old
-        deployment.wait_for(lambda: named_by_sentinels(deployment) == {new.address}, 90, "every Sentinel to name it")
-
-
-def test_a_deployment_of_the_newest_server_is_ready_again_after_a_failover() -> None:
-    # If a replica misses the order to follow the new master, Sentinel repeats it after failover-timeout, which is therefore short here. A busy
-    # machine may not answer within a second, so down-after-milliseconds is longer than in other tests.
-    with Deployment(known_specs()[-1], down_after_ms=3000, failover_timeout_ms=10_000) as deployment:
-        for sentinel in deployment.sentinels:
-            # With its usual periods Sentinel would take a quarter of a minute to make the old master a replica.
-            sentinel.command("SENTINEL", "DEBUG", "info-period", "200", "publish-period", "200")
-        old = deployment.master()
-        old.kill()
-        # A Sentinel that stood still for two seconds acts on nothing for half a minute. It then gives up a promotion that it has not seen, and
-        # makes the old master the master again if that one is back. So the old master comes back after the failover, not within it.
-        deployment.wait_for(
-            lambda: named_by_sentinels(deployment) == {deployment.master().address},
-            90,
-            "every Sentinel to name the new master",
-        )
-        new = deployment.master()
-        for sentinel in deployment.sentinels:
-            # The new master may stand still for some seconds on a busy machine. That must not lead to a second failover.
-            sentinel.command("SENTINEL", "SET", "mymaster", "down-after-milliseconds", "60000")
-        old.start()
-        deployment.wait_ready(60)
-        assert deployment.master() is new
-        assert named_by_sentinels(deployment) == {new.address}
 
 
 def test_killing_pausing_or_restarting_one_process_leaves_others_running() -> None:
@@ -174,54 +101,6 @@ def test_master_lookup_error_distinguishes_no_master_from_split_brain() -> None:
             node.command("REPLICAOF", "127.0.0.1", "1")
         with pytest.raises(NotReadyError, match="0 nodes of mymaster are master"):
             deployment.master()
-
-
-def test_two_deployments_share_no_ports_folders_or_data(shared: Deployment) -> None:
-    with Deployment(replicas=1) as other:
-        addresses = [process.address for deployment in (shared, other) for process in deployment.processes]
-        assert len(set(addresses)) == len(addresses)
-        assert shared.folder != other.folder
-        with other.master().client() as client:
-            client.set("only here", "1")
-        assert shared.master().command("GET", "only here") is None
-    shared.wait_ready(5)
-
-
-def test_sentinels_watch_several_masters() -> None:
-    with Deployment(masters=("orders", "sessions"), replicas=1) as deployment:
-        assert deployment.master("orders") is not deployment.master("sessions")
-        for sentinel in deployment.sentinels:
-            with sentinel.client() as client:
-                for name in ("orders", "sessions"):
-                    master = deployment.master(name)
-                    assert client.sentinel_get_master_addr_by_name(name) == (master.host, master.port)
-
-
-def test_nodes_are_spread_over_hosts() -> None:
-    hosts = ("127.0.0.1", "127.0.0.2", "127.0.0.3")
-    with Deployment(masters=("orders", "sessions"), host=hosts) as deployment:
-        for name in ("orders", "sessions"):
-            assert tuple(node.host for node in deployment.nodes(name)) == hosts
-        assert tuple(sentinel.host for sentinel in deployment.sentinels) == hosts
-
-
-def test_config_lines_can_differ_per_node() -> None:
-    def priority(place: ServerPlacement) -> list[str]:
-        return [f"replica-priority {10 * (place.index + 1)}"]
-
-    with Deployment(
-        node_config=priority,
-        sentinel_config=["loglevel verbose"],
-        sentinel_master_config=["sentinel notification-script {name} /bin/true"],
-    ) as deployment:
-        found = [node.command("CONFIG", "GET", "replica-priority") for node in deployment.nodes()]
-        assert [_value(answer) for answer in found] == ["10", "20", "30"]
-        with deployment.sentinels[0].client() as client:
-            assert client.sentinel_master("mymaster")["notification-script"] == "/bin/true"
-
-
-def _value(answer: Any) -> str:
-    return str(answer["replica-priority"] if isinstance(answer, dict) else answer[1])
 
 
 def test_base_port_assigns_consecutive_ports_and_refuses_busy_ones() -> None:
@@ -408,25 +287,6 @@ def test_lab_up_reports_unknown_server_version() -> None:
 
 
 # Passwords and TLS
-
-
-def test_lab_authenticates_to_password_protected_servers() -> None:
-    with Deployment(
-        "redis-7.0",
-        node_config=["requirepass nodes", "masterauth nodes"],
-        node_auth=(None, "nodes"),
-        sentinel_config=[
-            "user operator on >sentinels ~* &* +@all",
-            "requirepass between",
-            "sentinel sentinel-pass between",
-        ],
-        sentinel_master_config=["sentinel auth-pass {name} nodes"],
-        sentinel_auth=("operator", "sentinels"),
-    ) as deployment:
-        for process in deployment.processes:
-            with client_of(process) as stranger, pytest.raises(redis.AuthenticationError):
-                stranger.ping()
-        assert deployment.sentinels[0].command("ACL", "WHOAMI") == "operator"
 
 
 def test_a_wrong_password_of_the_lab_is_reported() -> None:

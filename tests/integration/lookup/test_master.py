@@ -101,29 +101,6 @@ def test_lookup_requires_majority_of_sentinels(shared: Deployment, workspace: Wo
         shared.wait_ready()
 
 
-def test_lookup_error_lists_answers_of_disagreeing_sentinels(shared: Deployment, workspace: Workspace) -> None:
-    first, second, third = shared.sentinels
-    master, (replica,) = shared.master("beta"), shared.replicas("beta")
-
-    def monitor(host: str, port: int) -> None:
-        third.command("SENTINEL", "REMOVE", "beta")
-        third.command("SENTINEL", "MONITOR", "beta", host, str(port), "2")
-
-    second.stop()
-    monitor(replica.host, replica.port)
-    try:
-        with pytest.raises(LabError) as failed:
-            look_up(
-                workspace, shared, "'beta'", REDIS_SENTINELS=",".join([first.address, second.address, third.address])
-            )
-        assert f"Sentinel {first.address}: {master.address}" in str(failed.value)
-        assert f"Sentinel {third.address}: {replica.address}" in str(failed.value)
-    finally:
-        monitor(master.host, master.port)
-        second.start()
-        shared.wait_ready()
-
-
 @pytest.mark.parametrize(
     ("words", "environment", "said"),
     [

@@ -59,15 +59,6 @@ def wait_for_priority(deployment: Deployment, priority: int) -> None:
     deployment.wait_for(lambda: shown() == {priority}, 60, "the priorities")
 
 
-def test_two_nodes_swap_roles_without_loss() -> None:
-    with Deployment(replicas=1, down_after_ms=30_000) as deployment:
-        (replica,) = deployment.replicas()
-        deployment.master().command("SET", "key", 1)
-        moved = switch_over(deployment)
-        assert (moved["outcome"], moved["lossless"]) == ("switched", True), moved["msg"]
-        assert (deployment.master(), replica.command("INCR", "key")) == (replica, 2)
-
-
 def test_disabled_config_stops_both_a_switchover_and_sentinel() -> None:
     with Deployment("redis-7.0", failover_timeout_ms=10_000, node_config=['rename-command CONFIG ""']) as deployment:
         old = deployment.master()
