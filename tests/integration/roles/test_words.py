@@ -12,9 +12,6 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
-from unit.plugins.plugin_utils._guard.test_every_option import (
-    NOBODY,
-)
 
 from lab import Deployment
 from lab.runners.ad_hoc import read_results
@@ -22,6 +19,7 @@ from lab.runners.modules import run_module
 
 pytestmark = pytest.mark.timeout(600)
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
+NOBODY = "127.0.0.1:1"
 LOCAL = "localhost ansible_connection=local"
 QUICK = {f"failover_{part}": False for part in ("postcheck", "report")}
 GUARD = "Check the variables"
