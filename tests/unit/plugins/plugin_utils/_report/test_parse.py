@@ -112,7 +112,7 @@ def test_skipped_health_check_is_distinguished_from_health_check_error() -> None
 def test_long_timeline_is_truncated_in_middle_with_notice() -> None:
     line = {"at_ms": 0.0, "who": "program", "kind": EntryKind.NOT_SETTLED, "detail": "again"}
     timeline = [{**line, "at_ms": float(number)} for number in range(MAX_ENTRIES + 100)]
-    run = read_run({**SWITCHED, "timeline": timeline})
+    run = read_run({**SWITCHED, "outcome": "incomplete", "timeline": timeline})
     assert (len(run.timeline), run.left_out) == (MAX_ENTRIES, 100)
     assert run.timeline[-1].at_ms == MAX_ENTRIES + 99
     pages = render(run)

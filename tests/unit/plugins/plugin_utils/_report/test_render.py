@@ -110,7 +110,8 @@ def test_injected_markup_is_escaped_in_markdown_report(kind: str) -> None:
     result, tame = hostile(EVERY_KIND[kind]), EVERY_KIND[kind]
     bad = hostile(checks(warned=("quorum",)))
     page = render(read_run(result, bad, bad, HOSTILE, HOSTILE), HOSTILE, HOSTILE).markdown
-    seen, normal = Elements(MARKDOWN.render(page)), Elements(MARKDOWN.render(pages(tame).markdown))
+    usual = render(read_run(tame, checks(warned=("quorum",)), checks(warned=("quorum",)))).markdown
+    seen, normal = Elements(MARKDOWN.render(page)), Elements(MARKDOWN.render(usual))
     assert set(seen.tags) <= set(normal.tags) | {"p", "ol", "li"}
     assert not {"a", "img", "script"} & set(seen.tags)
     # Hostile text ends no block of code early.
@@ -224,6 +225,14 @@ def test_report_says_not_moved_only_if_outcome_is_known(outcome: str, says_not_m
 def test_dry_run_report_has_no_empty_sections() -> None:
     page = pages(PLANNED).html
     assert re.findall(r"<h2>(.*?)</h2>", page) == ["Plan", "Checks before", "Checks after", "About this run"]
+
+
+def test_markdown_report_counts_what_has_passed_and_has_the_details_only_if_something_is_left_to_do() -> None:
+    green, warned = pages(SWITCHED), render(read_run(SWITCHED, checks(), checks(warned=("quorum",))))
+    assert re.findall(r"^(\d of 6) checks passed\.$", green.markdown, re.MULTILINE) == ["5 of 6", "6 of 6"]
+    assert re.findall(r"^\| `(\w+)` \| (\w+) ", green.markdown, re.MULTILINE) == [("quorum", "warning")]
+    for part in ("## Plan", "## Steps", "<details>"):
+        assert (part in green.markdown, part in warned.markdown) == (False, True), part
 
 
 def test_markdown_report_shows_time_offset_of_each_step() -> None:
