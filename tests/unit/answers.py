@@ -54,6 +54,7 @@ class NodeAnswers:
         "CLIENT PAUSE": lambda it, words: it._pause(words),
         "CLIENT UNPAUSE": lambda it, _words: it._unpause(),
         "CONFIG GET": lambda it, words: it._get(words[2]),
+        "ACL USERS": lambda _it, _words: ["default"],
         "ACL LIST": lambda _it, _words: ["user default on nopass ~* &* +@all"],
         "CLIENT KILL": lambda it, words: it._kill_one(int(words[3])) if words[2] == "ID" else it._kill(),
         "CONFIG SET": lambda it, words: it._set(words),

@@ -27,6 +27,7 @@ from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .._state.markers import wanted_replicas
 from .known_commands import OF_THE_SERVERS
 from .pool import ConnectionPool
+from .users import read_users
 
 Abilities = dict[str, list[str]]
 """What one server has, as names by their kind. A kind is missing if the server does not tell."""
@@ -105,8 +106,9 @@ def _of_node(pool: ConnectionPool, node: NodeView, called: Iterable[str], client
     commands = {name: renamed.get(name.upper(), name) for name in (*FAILOVER_COMMANDS, *called)}
     with closing(pool.node(node.address)) as client:
         settings = [("CONFIG", "GET", name) for name in ("unixsocket", "bind")]
-        questions: list[tuple[object, ...]] = [("ACL", "LIST"), *settings, ("COMMAND", "INFO", *commands.values())]
-        users, socket, bind, rows = client.query_many(questions, keep_errors=True)
+        questions: list[tuple[object, ...]] = [*settings, ("COMMAND", "INFO", *commands.values())]
+        socket, bind, rows = client.query_many(questions, keep_errors=True)
+        users = read_users(client, node)
     found = {
         "appendonly": ["appendonly"] * (node.info.get("aof_enabled") == "1"),
         "config_file": ["config_file"] * bool(node.info.get("config_file")),
@@ -122,7 +124,7 @@ def _of_node(pool: ConnectionPool, node: NodeView, called: Iterable[str], client
         # Replication shows that the node's own address works. Before Redis 6.2, no address means all.
         bound = (it.lstrip("-") for it in " ".join(map(str, bind[1:])).split() or ("*", "::*"))
         found["bind"] = [it for it in bound if it != node.address.host]
-    if isinstance(users, list):
+    if users is not None:
         found["users"] = sorted(_enabled(users))
     if isinstance(rows, list):
         found["commands"] = sorted(name for name, row in zip(commands, rows) if row)

@@ -37,18 +37,18 @@ _SALT = os.urandom(32)
 
 
 def profile_questions(is_master: bool) -> list[tuple[object, ...]]:
-    """Return the commands that read a node's settings and ACL users, and a master's clients and command statistics."""
+    """Return the commands that read a node's settings, and a master's clients and command statistics."""
     in_use: list[tuple[object, ...]] = [("CLIENT", "ID"), ("CLIENT", "LIST"), ("INFO", "commandstats")]
-    return [("CONFIG", "GET", "*"), ("ACL", "LIST"), *(in_use if is_master else [])]
+    return [("CONFIG", "GET", "*"), *(in_use if is_master else [])]
 
 
-def profile_of(replies: Sequence[Any], modules: Any) -> Profile:
-    """Build a ``Profile`` from the replies to ``profile_questions`` and ``MODULE LIST``. Any reply may be an error."""
-    settings, users, own_id, clients, commands = (*replies, None, None, None)[:5]
+def profile_of(replies: Sequence[Any], modules: Any, users: list[str] | None) -> Profile:
+    """Build a ``Profile`` from ``users`` and the replies to ``profile_questions`` and ``MODULE LIST``, errors too."""
+    settings, own_id, clients, commands = (*replies, None, None, None)[:4]
     return Profile(
         settings=_settings(settings) if isinstance(settings, list) else None,
-        users=parse_users(users, _fingerprint) if isinstance(users, list) else None,
-        roles=parse_users(users, _fingerprint, "role") if isinstance(users, list) else {},
+        users=None if users is None else parse_users(users, _fingerprint),
+        roles=parse_users(users or (), _fingerprint, "role"),
         modules=_modules(modules) if isinstance(modules, list) else None,
         clients=parse_clients(clients, own_id) if isinstance(clients, str) else None,
         commands=parse_commands(commands) if isinstance(commands, str) else frozenset(),

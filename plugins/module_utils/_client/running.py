@@ -22,6 +22,7 @@ from .._model.profile import parse_commands
 from .._model.settings_table import canonical_name
 from .._model.snapshot import NodeView, Snapshot
 from .pool import ConnectionPool
+from .users import read_users
 
 _OF_A_SENTINEL = ("down-after-milliseconds", "failover-timeout", "parallel-syncs", "quorum")
 _SETS_SETTINGS = frozenset({"config|set", "config|resetstat"})
@@ -53,20 +54,16 @@ def _pairs(reply: Any) -> dict[str, Any]:
 
 
 def _of_node(pool: ConnectionPool, node: NodeView, salt: str) -> dict[str, Any]:
-    questions: list[tuple[object, ...]] = [
-        ("CONFIG", "GET", "*"),
-        ("ACL", "LIST"),
-        ("MODULE", "LIST"),
-        ("INFO", "commandstats"),
-    ]
+    questions: list[tuple[object, ...]] = [("CONFIG", "GET", "*"), ("MODULE", "LIST"), ("INFO", "commandstats")]
     with closing(pool.node(node.address)) as client:
-        settings, users, modules, statistics = client.query_many(questions, keep_errors=True)
+        settings, modules, statistics = client.query_many(questions, keep_errors=True)
+        users = read_users(client, node)
     if not isinstance(settings, list):
         return {}
     named = {canonical_name(name): str(value or "") for name, value in _pairs(settings).items()}
     ours = ("replicaof", "masteruser") if is_held(node) else ("replicaof",)
     lines: list[Line] = [(name, [value]) for name, value in named.items() if name not in ours]
-    rows = (str(it).split() for it in users) if isinstance(users, list) else ()
+    rows = (it.split() for it in users or ())
     lines += [("user", words[1:]) for words in rows if words[0] == "user"]
     loaded = map(_pairs, modules) if isinstance(modules, list) else ()
     lines += [("loadmodule", [it["path"], *it["args"]]) for it in loaded if it.get("path")]

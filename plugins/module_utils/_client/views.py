@@ -36,6 +36,7 @@ from .bounded_reads import MAX_ELEMENTS
 from .connection import Client
 from .included_files import included_directives, modules_in_file
 from .profile import profile_of, profile_questions, with_keyspace_channels, with_unflagged_writes
+from .users import read_users
 from .votes import VOTE_QUESTIONS, refused_voter, sentinel_user
 
 QUESTIONS = ("MASTER", "GET-MASTER-ADDR-BY-NAME", "REPLICAS", "SENTINELS", "CKQUORUM")
@@ -316,7 +317,7 @@ def ask_settings(client: Client, view: NodeView, probe: Mapping[str, tuple[objec
     replies = client.query_many(questions + (profile_questions(view.is_master) if probe else []), keep_errors=True)
     client_help, modules, subscribers, master_auth, own_password, *settings = replies[: len(questions)]
     module_paths = () if isinstance(modules, ReplyError) else _module_paths(modules)
-    profile = profile_of(replies[len(questions) :], modules) if probe else None
+    profile = profile_of(replies[len(questions) :], modules, read_users(client, view)) if probe else None
     if profile is not None and view.is_master:
         profile = with_keyspace_channels(client, view.info, with_unflagged_writes(client, replies[-1], profile))
     return replace(

@@ -11,14 +11,20 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Callable, NamedTuple
+from typing import Any, Callable, NamedTuple
 
 from .replies import ClientRow, parse_client_list
 from .rolling_lock import maintained_nodes
 
 Fingerprint = Callable[[str], str]
+
+RULES_AS_GIVEN = (7, 2, 0)
+"""From this version on, ``ACL LIST`` shows command rules as they were entered.
+
+Older servers reconstruct the rules from their own command table, so the text differs between versions.
+"""
 
 _WORD = re.compile(r"\(.*?\)(?= |$)|\S+")
 """One rule of ``ACL LIST``. A selector has blanks within its brackets."""
@@ -121,6 +127,25 @@ def parse_users(lines: Iterable[object], fingerprint: Fingerprint, kind: str = "
     """
     rows = (_WORD.findall(str(line)) for line in lines)
     return {words[1]: _user(words[2:], fingerprint) for words in rows if len(words) > 1 and words[0] == kind}
+
+
+def as_acl_line(name: str, reply: Sequence[Any], version: tuple[int, int, int]) -> str:
+    """Spell a reply to ``ACL GETUSER`` as the user's line in ``ACL LIST``, for a ``version`` before Redis 7.2."""
+
+    def permissions(pairs: Sequence[Any]) -> list[str]:
+        fields = dict(zip(pairs[::2], pairs[1::2]))
+        # Before Redis 7.0, the patterns are a list, and lack their sign.
+        keys, channels = (
+            it.split() if isinstance(it, str) else [sign + pattern for pattern in it]
+            for sign, it in (("~", fields["keys"]), ("&", fields.get("channels", ())))
+        )
+        reset = ["resetchannels"] if version >= (6, 2, 2) and channels != ["&*"] else []
+        return [*keys, *reset, *channels, fields["commands"]]
+
+    user = dict(zip(reply[::2], reply[1::2]))
+    flags = [it for it in user["flags"] if it not in ("allkeys", "allchannels", "allcommands")]
+    selectors = [f"({' '.join(permissions(it))})" for it in user.get("selectors", ())]
+    return " ".join(["user", name, *flags, *(f"#{it}" for it in user["passwords"]), *permissions(reply), *selectors])
 
 
 def _user(rules: list[str], fingerprint: Fingerprint) -> User:

@@ -98,10 +98,17 @@ def _role(reply: Any) -> str:
     return "" if reply[0] == "sentinel" or (reply[0] == "master" and isinstance(reply[1], int)) else _OTHER_FORM
 
 
+def _user(reply: Any) -> str:
+    if reply is None:
+        return ""
+    return _pairs(reply) or ("" if {"flags", "passwords", "commands", "keys"} <= set(reply[::2]) else _OTHER_FORM)
+
+
 _FORMS: dict[str, Callable[[Any], str]] = {
     "INFO": _info,
     "ROLE": _role,
     "EXEC": _of_type(list),
+    "ACL GETUSER": _user,
     "CLIENT HELP": _list_of(_of_type(str)),
     "CLIENT ID": _of_type(int),
     "CLIENT LIST": _of_type(str),

@@ -351,3 +351,22 @@ def test_replica_that_lacks_a_module_in_use_is_attached_only_with_it_or_with_con
         assert not ask(deployment, "replica", address=spare.address, accept_loss=True, check_mode=True).get("failed")
         spare.command("MODULE", "LOAD", module)
         assert not ask(deployment, "replica", address=spare.address).get("failed")
+
+
+def test_full_cache_whose_replica_has_built_larger_tables_is_switched_over_with_a_warning() -> None:
+    cache = ["maxmemory 60mb", "maxmemory-policy allkeys-lru"]
+    with Deployment("redis-7.0", node_config=cache, **SMALL) as deployment:
+        master, replica = deployment.nodes()
+        replica.stop()
+        master.come_back_empty()  # Without a backlog, which the filling would overrun.
+        fill = (
+            "for i = ARGV[1], ARGV[1] + 999 do redis.call('INCR', 'r:' .. i) redis.call('EXPIRE', 'r:' .. i, 900) end"
+        )
+        with master.client() as client:
+            for first in range(0, 570_000, 1000):
+                client.eval(fill, 0, first)
+        assert master.command("DBSIZE") > 2**19
+        replica.come_back_empty()
+        result = switched(deployment)
+        assert re.search(r"would evict about 1\d% of its data", " ".join(result["notes"])), result["notes"]
+        fail_back(deployment, result)

@@ -372,6 +372,6 @@ def test_every_command_documented_as_always_sent_is_sent(sent: Steps) -> None:
 def test_every_required_node_command_is_permission_checked_on_all_nodes(sent: Steps) -> None:
     tried = {command: servers for (_kind, command, phase), servers in sent.items() if phase == TRIED}
     said = {command for kind, command, _phase in documented(certain=True) if kind == "node"}
-    done_without = {"CLIENT HELP", "MODULE LIST", "ACL LIST", "ACL DRYRUN", "TIME"}
+    done_without = {"CLIENT HELP", "MODULE LIST", "ACL LIST", "ACL USERS", "ACL DRYRUN", "TIME"}
     assert tried.keys() | {"MULTI", "EXEC", "DISCARD"} == said - done_without
     assert set(tried.values()) == {ALL_NODES}

@@ -10,13 +10,14 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
 from ..._model.profile import keys_by_database
 from ..._model.snapshot import NodeView
 from ..._model.versions import skipped_commands
 from ..._model.wording import joined
-from ..._state.eligibility import NO_EVICTION, outgrows_its_limit, own_memory_bytes
+from ..._state.eligibility import NEARLY_FULL, NO_EVICTION, outgrows_its_limit, own_memory_bytes
 from ..._state.saving import how_to_save
 from ..difference import Difference, Pair, Weight, counter
 from .settings import SETTINGS
@@ -29,6 +30,9 @@ MIN_BYTES_PER_KEY = 7
 """The fewest bytes that one key can add to the replication stream."""
 
 COPY_AGAIN = "force a full sync: stop the replica, remove its data files, start it as a replica"
+
+_ENCODING = re.compile(r".*-max-(listpack|intset)-.*|list-compress-depth|hll-.*|array-.*|stream-node-.*")
+"""The settings that decide how much memory the same keys need."""
 
 
 def compare_data(pair: Pair) -> Iterator[Difference]:
@@ -162,16 +166,47 @@ def _memory(pair: Pair) -> Iterator[Difference]:
     evicts = pair.replica.info.get("maxmemory_policy") != NO_EVICTION
     # A tenth more leaves room for the clients, which the replica does not have yet.
     limit_mb = int(1.1 * replica) // 2**20 + 1
+    limit = counter(pair.replica, "maxmemory")
+    more = (
+        f"On {pair.replica.address}: CONFIG SET maxmemory {limit_mb}mb, and {how_to_save(pair.replica)}, if its host has"
+        " that much memory."
+    )
+    if evicts and _is_same_cache(pair, 1 - limit / replica):
+        # A replica that has loaded the keys sizes its tables for them. A full master puts that off.
+        text = (
+            f"as the master, the replica would evict about {1 - limit / replica:.0%} of its data at once to get within"
+            " its maxmemory. The master is a full cache with the same settings, and evicts keys already"
+        )
+        yield Difference(DATA, Weight.HARMFUL, "used memory", str(master), str(replica), text, more)
+        return
     yield Difference(
         DATA if evicts else SETTINGS,
         Weight.LOSS if evicts else Weight.CRITICAL,
         "used memory",
         str(master),
         str(replica),
-        f"the replica is above its maxmemory of {counter(pair.replica, 'maxmemory')} bytes, and as the master would"
+        f"the replica is above its maxmemory of {limit} bytes, and as the master would"
         f" {'evict keys' if evicts else 'refuse writes'}",
-        f"On {pair.replica.address}: CONFIG SET maxmemory {limit_mb}mb, and {how_to_save(pair.replica)}, if its host has"
-        f" that much memory. Or give it the master's version and encodings, and {COPY_AGAIN}.",
+        f"{more} Or give it the master's version and encodings, and {COPY_AGAIN}.",
+    )
+
+
+def _is_same_cache(pair: Pair, surplus_share: float) -> bool:
+    """Return whether the master is full and evicts, and the replica is set up alike and can evict its surplus."""
+    ours, theirs = pair.master.info, pair.replica.info
+    encodings = [pair.values(name) for name in pair.of_master.settings or () if _ENCODING.fullmatch(name)]
+    expiring = sum(int(count) for it in theirs.values() for count in re.findall(r",expires=(\d+)", it))
+    return (
+        own_memory_bytes(pair.master) > NEARLY_FULL * counter(pair.master, "maxmemory")
+        and counter(pair.master, "evicted_keys") > 0
+        and all(ours.get(name) == theirs.get(name) for name in ("maxmemory", "maxmemory_policy"))
+        and pair.same_series
+        and bool(encodings)
+        and all(master == replica for master, replica in encodings)
+        and (
+            theirs.get("maxmemory_policy", "").startswith("allkeys")
+            or expiring > surplus_share * sum(keys_by_database(theirs).values())
+        )
     )
 
 

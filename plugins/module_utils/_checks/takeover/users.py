@@ -13,18 +13,12 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Iterator
 
-from ..._model.profile import User
+from ..._model.profile import RULES_AS_GIVEN, User
 from ..._model.snapshot import is_loopback
 from ..._state.saving import how_to_save
 from ..difference import Difference, Pair, Weight, shown
 
 USERS = "takeover_users"
-
-RULES_AS_GIVEN = (7, 2, 0)
-"""From this version on, ``ACL LIST`` shows command rules as they were entered.
-
-Older servers reconstruct the rules from their own command table, so the text differs between versions.
-"""
 
 _PUBSUB_RULES = frozenset(
     f"+{name}"

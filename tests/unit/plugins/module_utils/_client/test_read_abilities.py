@@ -22,6 +22,7 @@ def server(password_hash=HASH, calls="ping", refuses=()):
         "CLIENT ID": 1,
         "CLIENT LIST": "id=1 addr=192.0.2.9:1 flags=N user=ours\nid=2 addr=192.0.2.9:2 flags=N cmd=get user=app\n",
         "ACL LIST": [f"user app on #{password_hash} ~* +@all", "user gone off nopass ~* +@all"],
+        "ACL USERS": ["app", "gone"],
         "ACL DRYRUN": "OK",
         "CONFIG GET": ["unixsocket", ""],
     }

@@ -24,11 +24,12 @@ from unit.builders import R, S, master_node, replica_node
 from unit.situations import before
 
 SLIGHT, HARMFUL, CRITICAL, LOSS = Weight
+VOLATILE = {"maxmemory_policy": "volatile-lru"}
 
 
 def told(node, settings=None, user="", clients="", info=None, **in_profile):
     words = [word for pair in {"port": "6379", **(settings or {})}.items() for word in pair]
-    profile = profile_of([words, [f"user agent {user}"] * bool(user), 1, clients, ""], [])
+    profile = profile_of([words, 1, clients, ""], [], [f"user agent {user}"] if user else [])
     info = {**node.info, **{name: str(value) for name, value in (info or {}).items()}}
     return replace(node, info=info, profile=replace(profile, **in_profile))
 
@@ -68,6 +69,30 @@ def test_replica_above_its_own_limit_needs_consent_but_that_of_a_full_cache_does
     cache = {"maxmemory": 1000, "maxmemory_policy": "allkeys-lru"}
     master, replica = {**cache, "used_memory": on_master}, {**cache, "used_memory": on_replica, **more}
     assert weights({"info": master}, {"info": replica}) == expected
+
+
+@pytest.mark.parametrize(
+    ("on_master", "on_replica", "entries", "expected"),
+    [
+        ({}, {}, "128", HARMFUL),
+        ({"evicted_keys": 0}, {}, "128", LOSS),
+        ({"used_memory": 500}, {}, "128", LOSS),
+        ({}, {"maxmemory": 1001}, "128", LOSS),
+        ({}, {"maxmemory_policy": "allkeys-lfu"}, "128", LOSS),
+        ({}, {}, "0", LOSS),
+        (VOLATILE, {**VOLATILE, "db0": "keys=100,expires=90"}, "128", HARMFUL),
+        (VOLATILE, {**VOLATILE, "db0": "keys=100,expires=10"}, "128", LOSS),
+    ],
+)
+def test_larger_copy_of_a_cache_only_warns_if_the_master_evicts_and_both_are_set_up_alike(
+    on_master, on_replica, entries, expected
+):
+    cache = {"maxmemory": 1000, "maxmemory_policy": "allkeys-lru", "db0": "keys=100,expires=100"}
+    master = {"info": {**cache, "used_memory": 1000, "evicted_keys": 7, **on_master}}
+    replica = {"info": {**cache, "used_memory": 1250, **on_replica}}
+    master["settings"], replica["settings"] = ({"hash-max-listpack-entries": it} for it in ("128", entries))
+    (found,) = (it for it in differences(master, replica) if it.setting == "used memory")
+    assert (found.weight, "would evict about 20% of its data" in found.consequence) == (expected, expected == HARMFUL)
 
 
 @pytest.mark.parametrize(

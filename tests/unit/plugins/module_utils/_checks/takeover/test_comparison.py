@@ -60,12 +60,12 @@ def told(
     """A node with the profile that these replies make."""
     replies = [
         [word for pair in {"port": "6379", **(settings or {})}.items() for word in pair],
-        users if isinstance(users, ReplyError) else [DEFAULT_USER, *users],
         1,
         clients,
         "".join(f"cmdstat_{name}:calls=1,usec=1\r\n" for name in ran),
     ]
-    profile = profile_of(replies, [["name", name, "ver", number] for name, number in (modules or {}).items()])
+    loaded = [["name", name, "ver", number] for name, number in (modules or {}).items()]
+    profile = profile_of(replies, loaded, None if isinstance(users, ReplyError) else [DEFAULT_USER, *users])
     return replace(node, profile=profile, **changes)
 
 
