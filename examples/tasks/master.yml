@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# Sets `present_master` to "HOST PORT", for a node that is about to start as a replica.
+# Sets `present_master` to "HOST PORT", for the line replicaof of a node's file.
 # The inventory cannot tell us, because the master changes with every failover.
 ---
 - name: Ask every Sentinel for the master
@@ -27,17 +27,19 @@
     votes_for_candidate: "{{ votes | select('eq', candidate) | list }}"
     has_majority: "{{ votes_for_candidate | length > groups.redis_sentinels | length / 2 }}"
 
-- name: Stop unless another host has the master
-  ansible.builtin.fail:
-    msg: >-
-      The node on {{ inventory_hostname }} was left as it is:
-      {{ 'it is still the master' if present_master else 'no majority of the Sentinels names a master' }}.
-      Run the play again after Sentinel's failover. If none comes, see the playbook redis_ha.sentinel.recover.
-  when: present_master.split(' ')[0] in ['', redis_address]
-
 - name: Check that the master answers
   ansible.builtin.import_tasks: ask.yml
   vars:
     server: node
     other_host: "{{ present_master.split(' ')[0] }}"
+    may_be_down: true
     commands: [PING]
+  when: present_master | length > 0
+
+- name: Stop unless there is a master
+  ansible.builtin.fail:
+    msg: >-
+      The node on {{ inventory_hostname }} was left as it is:
+      {{ 'the master is down' if present_master else 'no majority of the Sentinels names a master' }}.
+      Run the play again after Sentinel's failover. If none comes, see the playbook redis_ha.sentinel.recover.
+  when: present_master | length == 0 or is_down

@@ -4,6 +4,11 @@
 # Looks for mistakes in a node's new configuration before any host is changed.
 # Sets `wanted_settings`, the new settings by name, and `is_down`.
 ---
+- name: Stop during a password change
+  ansible.builtin.fail:
+    msg: The new file would remove the old password. Do the second run of password.yml first.
+  when: old_redis_password | string | length > 0
+
 - name: Render the template
   ansible.builtin.set_fact:
     wanted_text: "{{ text }}"

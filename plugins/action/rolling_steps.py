@@ -23,7 +23,8 @@ from ..plugin_utils._common.files import replace_file
 from ..plugin_utils._common.results import Result
 from ..plugin_utils._records.health import Topology
 from ..plugin_utils._records.parser import parse, require_keys
-from ..plugin_utils._roles.pending_edits import NodeFile, failures
+from ..plugin_utils._roles.kinds import kind_of
+from ..plugin_utils._roles.pending_edits import NO_MASTER, Answer, NodeFile, failures
 from ..plugin_utils._roles.rolling.batch import Batch
 from ..plugin_utils._roles.rolling.restart import Restart
 from ..plugin_utils._roles.rolling.steps import Steps
@@ -31,6 +32,7 @@ from ..plugin_utils._roles.rolling.turn import Progress, StopError
 from ..plugin_utils._roles.rolling.why import Why
 
 TASK_FAILURES = "__rolling_task_failures"
+_STEPS_ON_FILES = ("look_at_files", "copy_files", "put_back_files", "correct_roles")
 _FORWARDED_RESULT_KEYS = ("warnings", "deprecations", "diff")
 _DROPPED_RESULT_KEYS = (*_FORWARDED_RESULT_KEYS, "exception", "ansible_facts")
 
@@ -57,9 +59,7 @@ class ActionModule(UpgradeAction):
         """Run the requested steps, or return the result that another host of the batch has got."""
         wanted, self._module_warnings_and_diff = list(self._task.args["steps"]), {}
         own_steps = {"look": self.look, "upgrade": self.upgrade, "restart": self.restart, "images": self.images}
-        own_steps |= {
-            it: functools.partial(self._reach_files, it) for it in ("look_at_files", "copy_files", "put_back_files")
-        }
+        own_steps |= {it: functools.partial(self._reach_files, it) for it in _STEPS_ON_FILES}
         if on_own_host := own_steps.get(wanted[0]):
             return on_own_host()
         path = Path(constants.DEFAULT_LOCAL_TMP, f"redis_ha_batch_{self.start['began_s']}")
@@ -129,20 +129,32 @@ class ActionModule(UpgradeAction):
         return HostFiles(self, self.variables)
 
     def _reach_files(self, step: str) -> dict[str, Any]:
-        """Look at, copy or restore the ``files`` in the variable ``__rolling_files``, for the plan or the failback."""
+        """Look at, copy, restore or correct the ``files`` in the variable ``__rolling_files``, for the plan or the failback."""
         asked = self.value_of("__rolling_files")
         files = [parse(NodeFile, it) for it in asked["files"]]
         if step == "put_back_files" or not files:
             answers = self._files.run_script(dict.fromkeys(files, "put_back"))
         else:
             options = {"sentinels": asked["sentinels"], "_running": [it.address for it in files]}
-            running = parse(Topology, self._run_module("topology_info", options)).running
-            answers = self._files.look(files, running) if step == "look_at_files" else self._files.copy(files, running)
+            answers = self._compare_files(step, files, parse(Topology, self._run_module("topology_info", options)))
         if step == "look_at_files":
             return {"answers": json.loads(json.dumps(list(map(asdict, answers))))}
         if failure := failures(answers):
             return {"failed": True, "msg": f"Pending edits of configuration files may not have been kept on {failure}"}
         return {"changed": self._files.has_written}
+
+    def _compare_files(self, step: str, files: Sequence[NodeFile], topology: Topology) -> list[Answer]:
+        if step == "look_at_files":
+            # Without a note, the next rewrite would make a host due that needs no restart.
+            writes_note = kind_of(self.options["maintenance_tasks"]).compares and not self.guard["check_mode"]
+            return self._files.look(files, topology.running, writes_note)
+        if step == "copy_files":
+            return self._files.copy(files, topology.running)
+        # The roles may have changed while the plan was waiting for its approval.
+        rows = (row for view in topology.masters.values() for row in view.nodes if row.run_id)
+        roles = {row.address: row.replication.master or NO_MASTER for row in rows}
+        files = [it for it in files if roles.get(it.address) == it.master]
+        return [*self._files.copy(files, topology.running), *self._files.run_script(dict.fromkeys(files, "put_back"))]
 
     def _record_move(self, row: Result) -> None:
         """Store the result of a switchover at once, because its drain may go on for a while, and be interrupted.

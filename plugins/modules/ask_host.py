@@ -22,7 +22,8 @@ options:
     description:
       - Asks for the units and containers of the servers that report these C(pids), and for further C(services).
       - Also asks for the packages of the servers whose PIDs are in C(programs), for those of the same source as the
-        C(owners), and for further C(packages). Each key has a list of strings.
+        C(owners), and for further C(packages). Each of these keys has a list of strings.
+      - With a true C(edits), also asks which of those units have changed since they started.
     type: dict
   why:
     description:

@@ -69,6 +69,11 @@ options:
       - Internal to the role rolling, and may change in any release. Instead of waiting, send each of these Sentinels
         C(SENTINEL SET) with each of its lists of arguments.
     type: dict
+  _enable_aof:
+    description:
+      - Internal to the role rolling, and may change in any release. Instead of waiting, turn on the append-only file of
+        this node.
+    type: str
 seealso:
   - module: redis_ha.sentinel.drain
   - module: redis_ha.sentinel.wait_for_replicas
@@ -272,7 +277,9 @@ def _instead_of_waiting(params: Mapping[str, Any], pool: ConnectionPool) -> dict
     for sentinel, commands in (params["_sentinel_set"] or {}).items():
         (address,) = addresses("_sentinel_set", [sentinel])
         pool.sentinel(address).query_many([("SENTINEL", "SET", *it) for it in commands])
-    return {"changed": True} if params["_sentinel_set"] else {}
+    for address in addresses("_enable_aof", [params["_enable_aof"]] if params["_enable_aof"] else []):
+        pool.node(address).query("CONFIG", "SET", "appendonly", "yes")
+    return {"changed": True} if params["_sentinel_set"] or params["_enable_aof"] else {}
 
 
 def seen(snapshots: Mapping[str, Snapshot], rows: list[Missing]) -> dict[str, Any]:

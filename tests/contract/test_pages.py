@@ -253,6 +253,7 @@ def test_yaml_examples_pass_ansible_syntax_check(tmp_path: Path) -> None:
             (tmp_path / named[1]).parent.mkdir(parents=True, exist_ok=True)
             (tmp_path / named[1]).write_text(block.text)
     assert len(files) > 15
+    (tmp_path / "roles/my_redis").mkdir(parents=True)
     ran = subprocess.run(
         [str(Path(sys.executable).parent / "ansible-playbook"), "--syntax-check", "-i", "localhost,", *files],
         env={**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(COLLECTIONS), "ANSIBLE_HOME": str(tmp_path / "home")},

@@ -186,6 +186,7 @@ def look(
     programs: Sequence[str] = (),
     owners: Sequence[str] = (),
     packages: Sequence[str] = (),
+    edits: bool = False,
 ) -> Dict[str, Any]:
     """Return the facts of a host. The module ask_host documents the arguments."""
     survey = _Survey(machine, pids)
@@ -199,6 +200,8 @@ def look(
         survey.service(name)
     if len(on_host) < len(pids):
         survey.containers()
+    if edits:
+        survey.facts["edited"] = list(filter(survey.units.is_edited, survey.facts.get("main", ())))
     paths = {pid: machine.link(f"/proc/{pid}/exe").replace(_DELETED, "") for pid in programs if pid in servers}
     if paths or owners or packages:
         survey.facts.update(package_facts(machine, {pid: it for pid, it in paths.items() if it}, owners, packages))

@@ -17,7 +17,7 @@ from .._model.settings_table import canonical_name
 from .comparison import Node, State, compare, is_of_user, learned, saved_values, sentinel_edits, state_of
 from .config import Files, read_files
 from .containers import inspect
-from .directives import Line, Values, fingerprint, parse, values_of
+from .directives import USER, Line, Values, fingerprint, parse, values_of
 from .left_copy import RESUME, SIGNATURE, circumstances, has_same_comments, judge
 from .machine import Machine
 from .processes import Processes
@@ -115,8 +115,15 @@ class _NodeFiles:
         state = learned(known, now, saved, self.node, differences, bool(rewritten))
         if asked["writes_note"]:
             self._write_note(state, source)
+        changed = [it.name for it in differences]
+        sets_default = bool(files.acl_paths) or any(name == "user" and it[:1] == ["default"] for name, it in lines)
+        role = next((words for name, words in reversed(lines) if name == "replicaof"), [])
         return {
             "verdict": verdict,
+            "knows_every_edit": not (state.settings is None or state.is_partial or state.users is None),
+            "saved_master": ":".join(role) if len(role) == 2 and role[1].isdecimal() else "",
+            "ignores_requirepass": sets_default and "requirepass" in changed and f"{USER}default" not in changed,
+            "has_included_role": any(name == "replicaof" for name, _words in files.included),
             "differences": [it._asdict() for it in differences],
             "is_unedited": state == (now._replace(users=state.users) if files.acl_paths else now),
             "may_rewrite": self._may_rewrite(saved, files),

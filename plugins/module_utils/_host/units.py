@@ -6,6 +6,7 @@
 This module is private to the collection redis_ha.sentinel.
 """
 
+import re
 from typing import Dict, Iterable, List
 
 from .machine import Machine
@@ -72,6 +73,21 @@ class Units:
             self._machine.note_failure("systemctl show", answer)
         blocks = filter(None, answer.out.strip().split("\n\n"))
         return [dict(line.partition("=")[::2] for line in block.splitlines()) for block in blocks]
+
+    def is_edited(self, name: str) -> bool:
+        """Return whether a file of a unit has changed since its main process started, or systemd has not read it yet."""
+        machine, unit = self._machine, self[name]
+        if not machine.may(f"/proc/{unit['MainPID']}"):
+            return False
+        # A generator writes its unit anew at each reload.
+        source = unit.get("SourcePath", "")
+        files = [source or unit.get("FragmentPath", ""), *unit.get("DropInPaths", "").split()]
+        files = [it for it in files if not it.startswith("/run/systemd/generator")]
+        variables = [it for file in files for it in re.findall(r"(?m)^EnvironmentFile=-?(\S+)", machine.read(file))]
+        # Only its folder shows that a drop-in has been deleted.
+        paths = filter(machine.may, [*files, *variables, f"/etc/systemd/system/{unit['Id']}.d", f"{source}.d"])
+        started_s = machine.started_s(unit["MainPID"])
+        return unit.get("NeedDaemonReload") == "yes" or any(machine.changed_s(it) > started_s for it in paths)
 
     def starts_at_boot(self, name: str) -> bool:
         """A unit that is not enabled itself may still be wanted by one that is, or be started by a timer or a socket."""

@@ -68,7 +68,9 @@ class HostFiles:
 
     def look(self, files: Sequence[NodeFile], running: Result, writes_note: bool = False) -> list[Answer]:
         """Return what each host shows about its files, and how they differ from what the servers run."""
-        return self._compared(self.run_script(dict.fromkeys(files, "look")), files, running, writes_note)
+        answers = self.run_script(dict.fromkeys(files, "look"))
+        # A new note would forget the moment at which a killed run has made its copy.
+        return self._compared(answers, files, running, writes_note and not any(it.files.left for it in answers))
 
     def copy(self, files: Sequence[NodeFile], running: Result, action: str = "copy") -> list[Answer]:
         """Copy the files, and compare them. The copy of a killed run stays if nobody has changed the file since."""

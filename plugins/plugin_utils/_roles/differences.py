@@ -61,6 +61,11 @@ def _of_host(comparisons: Sequence[Comparison]) -> Iterator[str]:
         unsaved = [it for it in changed if it.kind in _KINDS]
         advice = f". To keep an unsaved value, first put it into redis.conf{_of_users(unsaved)}" if unsaved else ""
         yield f"a restart will change {_listed(changed)}{proviso}{advice}"
+    if any(it.ignores_requirepass for it in comparisons):
+        yield (
+            "requirepass will not change the password of the user default, because its line 'user default' or an "
+            "aclfile overrides it. Each rewrite adds that line"
+        )
     if names := dict.fromkeys(it.name for it in found if it.kind == OVERRIDDEN):
         yield f"the command line overrides {abridged(names)}, so the value in redis.conf has no effect"
     for fault in dict.fromkeys(it.fault for it in comparisons if it.fault and not it.is_sentinel):
@@ -71,7 +76,7 @@ def erased_sentinel_edits(answers: Iterable[Answer]) -> Iterator[str]:
     """Name the pending edits of the Sentinels on hosts that are not maintained, which a switchover erases."""
     for answer in answers:
         if edits := [it for server in answer.comparisons.values() if server.is_sentinel for it in server.differences]:
-            yield f"{answer.item.host}: a switchover will erase {_listed(edits)} from sentinel.conf. Use SENTINEL SET"
+            yield f"{answer.item.host}: the next switchover or failover erases {_listed(edits)} from sentinel.conf. Use SENTINEL SET"
 
 
 def only_in_memory(file: str, comparison: Comparison) -> Iterator[str]:

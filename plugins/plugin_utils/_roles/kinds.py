@@ -20,12 +20,14 @@ class Kind:
         restarts: Whether it restarts ``rolling_services``.
         installs: Whether it first installs ``rolling_packages``.
         reboots: Whether it reboots the host.
+        compares: Whether it leaves out the hosts whose servers already run what their files say.
     """
 
     file: str = ""
     restarts: bool = False
     installs: bool = False
     reboots: bool = False
+    compares: bool = False
 
     @property
     def only_restarts(self) -> bool:
@@ -34,6 +36,7 @@ class Kind:
 
 READY_MADE = {
     "restart": Kind("redis_ha_maintenance_restart.yml", restarts=True),
+    "restart_if_needed": Kind("redis_ha_maintenance_restart.yml", restarts=True, compares=True),
     "reboot": Kind("redis_ha_maintenance_reboot.yml", reboots=True),
     "upgrade": Kind("redis_ha_maintenance_upgrade.yml", restarts=True, installs=True),
 }

@@ -16,8 +16,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Protocol
 
+from ...module_utils._host.comparison import OVERRIDDEN
 from .._common.results import NOT_KNOWN_WHY, Result
 from .._records.parser import Message, parse_lines
+
+NO_MASTER = "none"
+"""The role of a master, whose file has no ``replicaof``."""
 
 
 @dataclass(frozen=True)
@@ -27,7 +31,7 @@ class NodeFile:
     Attributes:
         pid: The process of the node, as the node reports it.
         in_container: ``ENGINE/NAME PATH``, if the node runs in a container and sees the file there as ``PATH``.
-        master: The address to write into the file as ``replicaof``. If it is empty, the file keeps the saved role.
+        master: The address to write into the file as ``replicaof``, or ``NO_MASTER``. If empty, the saved role stays.
         address: The server's own address.
     """
 
@@ -88,6 +92,9 @@ class Comparison:
     Attributes:
         fault: Why they were not compared.
         is_unedited: Whether the node's redis.conf is known to have no pending edit.
+        knows_every_edit: Whether the last known state is whole, so that even a deleted line is among the differences.
+        saved_master: The ``host:port`` of its last ``replicaof``. With ``has_included_role``, an included file has one.
+        ignores_requirepass: Whether that setting differs, but another line decides the login of the user default.
         may_rewrite: Whether nothing shows that the node could not start from a rewrite of that file.
         has_command_line: Whether its unit or container shows all options that override the file.
         shadowed: The settings of included files that an earlier rewrite has overridden in the main file.
@@ -98,11 +105,19 @@ class Comparison:
     is_sentinel: bool = False
     differences: tuple[Difference, ...] = ()
     is_unedited: bool = False
+    knows_every_edit: bool = False
+    saved_master: str = ""
+    has_included_role: bool = False
+    ignores_requirepass: bool = False
     may_rewrite: bool = False
     has_aclfile: bool = False
     has_command_line: bool = False
     shadowed: tuple[str, ...] = ()
     verdict: str = ""
+
+    @property
+    def turns_on_aof(self) -> bool:
+        return any((it.name, it.saved) == ("appendonly", "yes") and it.kind != OVERRIDDEN for it in self.differences)
 
 
 @dataclass(frozen=True)
@@ -160,7 +175,7 @@ def script_arguments(actions: Mapping[NodeFile, str]) -> dict[str, list[str]]:
     words: dict[str, list[str]] = {}
     for file, action in actions.items():
         host, _colon, port = file.master.rpartition(":")
-        master = f"{host.strip('[]')} {port}" if host else ""
+        master = f"{host.strip('[]')} {port}" if host else file.master
         if not file.is_sentinel:
             words.setdefault(file.host, []).extend([action, file.path, file.in_container or str(file.pid), master])
     return words

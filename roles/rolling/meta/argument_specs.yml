@@ -38,8 +38,9 @@ argument_specs:
       rolling_maintenance_tasks:
         description:
           - The maintenance to run on each host. V(restart) restarts the servers, V(reboot) reboots the host, and V(upgrade) upgrades
-            their packages and restarts them. Any other value is the path of your own task file. A relative path is resolved from the directory in which
-            Ansible was started.
+            their packages and restarts them.
+          - V(restart_if_needed) is V(restart) on the hosts that have a pending edit, a replaced program or a changed unit.
+          - Any other value is the path of your own task file. A relative path is resolved from the directory in which Ansible was started.
         type: str
       rolling_before_tasks:
         description:
@@ -67,7 +68,7 @@ argument_specs:
         default: "~/.redis_ha_rolling.json"
       rolling_services:
         description:
-          - The services that V(restart) and V(upgrade) restart, in this order.
+          - The services that V(restart), V(restart_if_needed) and V(upgrade) restart, in this order.
           - If you do not set it, the run restarts each server's own systemd unit or container.
           - Without systemd, it then restarts C(redis-server) and C(redis-sentinel), as far as the host's servers need them.
           - An empty list restarts nothing.

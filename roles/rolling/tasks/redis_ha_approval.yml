@@ -5,6 +5,7 @@
 - name: Forget any earlier answer
   ansible.builtin.import_role:
     name: redis_ha.sentinel.window
+  when: __rolling_guard.approval.is_needed
 
 - name: Get the plan approved
   ansible.builtin.import_role:
@@ -14,3 +15,13 @@
     __window: "{{ __rolling_run }}"
     __window_has_work: true
     __window_plans_again: false
+  when: __rolling_guard.approval.is_needed
+
+- name: Write each node's role into its file
+  redis_ha.sentinel.rolling_steps:
+    steps: [correct_roles]
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+  become: false
+  vars:
+    __rolling_files: {files: "{{ rolling_plan.wrong_roles }}", sentinels: "{{ rolling_plan.sentinels }}"}
+  when: rolling_plan.wrong_roles | length > 0 and not __rolling_guard.check_mode

@@ -29,9 +29,9 @@
         failure: "{{ rolling_plan.refusal }}"
         defer_remedy: true
 
-    - name: Get the plan approved
+    - name: Get any approval, and correct any wrong role in a file
       ansible.builtin.include_tasks: redis_ha_approval.yml
-      when: __rolling_guard.approval.is_needed
+      when: __rolling_guard.approval.is_needed or rolling_plan.wrong_roles | length > 0
 
     - name: Record the start of the maintenance
       redis_ha.sentinel.record_moves:

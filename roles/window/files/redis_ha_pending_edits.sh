@@ -8,7 +8,7 @@
 # renew or set_aside, for the copy of a killed run. module_utils/_host/node_files.py decides between those.
 # FILE and PID are as the node reports them. For a node in a container, FILE is the mount's source on the host, and PID is
 # "ENGINE/NAME PATH", with the path that the node reports. MASTER is "HOST PORT",
-# or empty for the role that the node has saved.
+# "none" for a master, or empty for the role that the node has saved.
 # The script never prints a value from a file. It is a shell script because the host may have no Python.
 set -eu
 umask 077
@@ -150,7 +150,9 @@ restore() {
 # A node could never change a role in a read-only file again, and in the end no file would name a master. So such a file
 # gets two further lines, which the next put_back takes out.
 write_role() {
-    if is_rewritten || ! is_read_only; then
+    if [ "$master" = none ]; then
+        set_lines "$ROLE" ''
+    elif is_rewritten || ! is_read_only; then
         set_lines "$ROLE" "replicaof $master"
     elif is_lendable && [ "$(lines "$ROLE" "$new" | tail -n 1)" != "replicaof $master" ]; then
         [ -z "$(tail -c 1 "$new")" ] || echo >>"$new"

@@ -39,6 +39,17 @@ def does_nothing(site, play):
     assert (site.processes(), site.masters()) == before
 
 
+def restarts_nothing(site, play):
+    """The play may take the lines of a rewrite out of the files."""
+    before = site.processes(), site.masters()
+    site.play(play)
+    assert (site.processes(), site.masters()) == before
+
+
+def servers_of(site, hosts):
+    return sorted((host, port) for host, port, _run_id in site.processes() if host in hosts)
+
+
 def sentinel_fails_over(site):
     site.wait_ready()
     site.start_as_replica(site.kill_master())
@@ -54,14 +65,14 @@ def offer(site, cert, key):
 class Chores:
     def test_configure_play_in_check_mode_restarts_nothing(self, site):
         before = site.processes()
-        assert "A real run would maintain these hosts in turn" in site.play("configure.yml --check")
+        assert "not the edits that --check has skipped" in site.play("configure.yml --check")
         assert site.processes() == before
 
     def test_configure_play_applies_settings_and_is_idempotent(self, site):
         before, masters = site.processes(), site.masters()
         with site.writer():
             site.play("configure.yml")
-            assert restarted(site, before) == [(host, 6379) for host in site.nodes]
+            assert restarted(site, before) == servers_of(site, site.nodes)
             assert (site.running("maxmemory"), site.running("appendonly")) == ({str(GIGABYTE)}, {"yes"})
             for host in site.sentinels:
                 with site.client(host, 26379) as client:
@@ -69,7 +80,7 @@ class Chores:
             assert site.masters() != masters
             does_nothing(site, "configure.yml")
         sentinel_fails_over(site)
-        does_nothing(site, "configure.yml")
+        restarts_nothing(site, "configure.yml")
 
     def test_password_play_rotates_password_without_restarts(self, site):
         old, new, before = site.password, f"{SECRET}$HOME*%s#>", site.processes()
@@ -80,7 +91,7 @@ class Chores:
         site.set_passwords(new)
         with site.writer():
             site.play("password.yml")
-            does_nothing(site, "configure.yml")
+            restarts_nothing(site, "configure.yml")
         assert site.processes() == before
         for host in site.sentinels:
             site.on(host, f"systemctl restart {site.flavor}-sentinel")
@@ -154,13 +165,16 @@ class TestPlain(Chores):
 
     def test_configure_play_stops_at_node_that_cannot_start_and_corrected_rerun_finishes(self, site):
         with site.writer():
-            site.want(aclfile="/etc/missing.acl")
-            assert "Error loading ACLs" in site.play("configure.yml", 2)
+            site.want(unixsocket="/missing/socket")
+            assert "Failed opening Unix socket" in site.play("configure.yml", 2)
             assert sum(not site.info(host) for host in site.nodes) == 1
             before = site.processes()
             site.want()
             site.play("configure.yml")
-        assert (len(restarted(site, before)), site.running("maxmemory")) == (1, {str(GIGABYTE)})
+        assert (len({host for host, _port in restarted(site, before)}), site.running("maxmemory")) == (
+            1,
+            {str(GIGABYTE)},
+        )
 
     def test_configure_play_resumes_after_failure_and_leaves_the_finished_host_alone(self, site):
         first, second = (host for host in site.nodes if host not in site.masters())
@@ -173,7 +187,7 @@ class TestPlain(Chores):
             before = site.processes()
             assert "Every host is done" in site.play("configure.yml")
             does_nothing(site, "configure.yml")
-        assert restarted(site, before) == [(host, 6379) for host in site.nodes if host != first]
+        assert restarted(site, before) == servers_of(site, set(site.nodes) - {first})
         assert site.running("hz") == {"11"}
 
     def test_configure_play_applies_corrected_value_after_two_interruptions(self, site):
@@ -206,7 +220,7 @@ class TestPlain(Chores):
     def test_configure_play_reports_drift_from_manual_config_set(self, site):
         with site.client(site.nodes[0]) as client:
             client.config_set("appendonly", "no")
-            assert "appendonly is no, not yes" in site.play("configure.yml", 2)
+            assert "appendonly no -> yes (unsaved)" in site.play("configure.yml")
             client.config_set("appendonly", "yes")
 
     def test_patch_play_stops_at_dead_node_with_bad_config_and_repairs_it_once_fixed(self, site):

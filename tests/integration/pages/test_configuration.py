@@ -24,9 +24,15 @@ from lab.sites.host_maintenance import DowntimeTracker, Restarter, managed_inven
 from lab.sites.local_example import LocalExample, assert_nothing_is_lost
 
 HOSTS = ("127.0.0.1", "127.0.0.2", "127.0.0.3")
-SETTING, COMMAND = (
-    block.text for block in code_blocks() if block.page == "docs/guides/configuration.md" and block.language != "text"
-)
+SETTING = """
+- hosts: redis_nodes
+  become: true
+  tasks:
+    - lineinfile: {path: "{{ node_file }}", regexp: "^maxmemory ", line: maxmemory 2gb}
+- import_playbook: redis_ha.sentinel.rolling_maintenance
+  vars: {rolling_hosts: redis_nodes, rolling_maintenance_tasks: restart_if_needed}
+"""
+COMMAND = "ansible-playbook setting.yml -i inventory --limit redis_nodes -e sentinels=192.0.2.11:26379"
 OLD, NEW = "old-secret", "-new$ecret*%s"
 
 
@@ -50,8 +56,11 @@ def run_play(workspace: Workspace, deployment: Deployment, folder: Path, play: s
     with DowntimeTracker(deployment) as away, Restarter(deployment, away) as restarter:
         inventory, environment = managed_inventory(folder, deployment, restarter.url)
         command = replace_example_addresses(deployment, COMMAND)
-        run = workspace.run_typed(command, inventory=inventory, folder=folder, environment=environment)
+        run, again = (
+            workspace.run_typed(command, inventory=inventory, folder=folder, environment=environment) for _ in range(2)
+        )
     assert run.succeeded, run.stdout
+    assert (again.succeeded, "Up to date, and left alone" in again.stdout) == (True, True), again.stdout
     assert sorted(restarter.restarted) == list(HOSTS)
     assert "set only with CONFIG SET" not in run.stdout or deployment.server.version < (7,)
     return run
@@ -59,7 +68,7 @@ def run_play(workspace: Workspace, deployment: Deployment, folder: Path, play: s
 
 @pytest.mark.timeout(900)
 @pytest.mark.parametrize("server", ["redis-7.0", "redis-6.2", "redis-8.2", "valkey-9.1"])
-def test_documented_play_changes_setting_on_all_nodes_without_losing_writes(
+def test_line_that_is_edited_in_place_reaches_all_nodes_once_without_losing_writes(
     server: str, workspace: Workspace, tmp_path: Path
 ) -> None:
     lines = ["maxmemory 1gb", "# a-secret-of-the-file"]
@@ -69,7 +78,7 @@ def test_documented_play_changes_setting_on_all_nodes_without_losing_writes(
         for node in three.nodes():
             node.config_path.chmod(0o640)
         with writer(three) as recorder:
-            run = run_play(workspace, three, tmp_path, SETTING.replace("/etc/redis/redis.conf", '"{{ node_file }}"'))
+            run = run_play(workspace, three, tmp_path, SETTING)
             assert_nothing_is_lost(recorder, three)
         assert [node.command("INFO", "memory")["maxmemory"] for node in three.nodes()] == [2 * 2**30] * 3
         assert three.nodes()[0].config_path.stat().st_mode & 0o777 == 0o640

@@ -109,24 +109,6 @@ def test_unknown_setting_on_redis_8_is_refused_without_disturbing_running_node(
     assert PASSWORD not in output
 
 
-@pytest.mark.parametrize(("is_prepared", "keys"), [(True, 1000), (False, 0)])
-def test_enabling_appendonly_keeps_data_only_with_enable_aof_tasks(
-    is_prepared: bool, keys: int, workspace: Workspace
-) -> None:
-    with Deployment(replicas=0, sentinels=1) as one:
-        node = one.master()
-        node.command("DEBUG", "POPULATE", 1000)
-        node.command("SAVE")
-        node.command("CONFIG", "SET", "rdb-key-save-delay", 4000)
-        if is_prepared:
-            LocalExample(workspace, one).run_tasks("redis-1", "enable_aof.yml")
-        node.kill()
-        node.config_path.write_text(f"{node.config_path.read_text()}\nappendonly yes\n")
-        node.start()
-        one.wait_for(lambda: not node.command("INFO", "persistence")["loading"], 60, "the data")
-        assert node.command("DBSIZE") == keys
-
-
 @pytest.mark.parametrize("auth_clients", [False, True])
 def test_server_only_certificate_is_refused_only_with_tls_auth_clients(
     auth_clients: bool, workspace: Workspace, tmp_path: Path

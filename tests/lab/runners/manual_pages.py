@@ -25,7 +25,7 @@ RUN_AS_A_WHOLE = {
     "docs/guides/switchover.md": "tests/integration/ad_hoc/test_one_liners.py",
     "docs/guides/connecting.md": "tests/integration/ad_hoc/test_one_liners.py",
     "docs/getting-started.md": "tests/integration/pages/test_tutorial.py",
-    "docs/guides/configuration.md": "tests/integration/pages/test_configuration.py",
+    "docs/guides/configuration.md": "tests/integration/hosts/test_site_yml.py",
 }
 # Commands with special needs, by how they begin, and the test that runs each of them.
 _FLEET = "ansible-playbook redis_ha.sentinel.fleet -i deployments.yml"

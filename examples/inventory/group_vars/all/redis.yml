@@ -7,8 +7,7 @@
 redis_flavor: redis # or valkey
 redis_os_family: Debian # or RedHat, which is untested
 
-# Settings that configure.yml adds to templates/redis.conf.j2, and verifies on the running nodes.
-# Write each value as CONFIG GET shows it, or as a size such as 2gb.
+# Settings that configure.yml adds to templates/redis.conf.j2.
 redis_settings:
 #  maxmemory: 1gb
 #  maxmemory-policy: noeviction

@@ -85,6 +85,8 @@ def _copy(turn: Turn, rewritten: Callable[[MasterGroup], Iterable[Node]], server
     sentinels = sentinel_files(groups, set(hosts) & set(batch.hosts), batch.edits.mounts)
     answers = turn.files.copy([*files_of(nodes, hosts), *sentinels], topology.running)
     turn.record = with_differences(turn.record, answers, batch.hosts)
+    compared = (row for it in answers if it.item.host in batch.hosts for row in it.comparisons.items())
+    turn.progress.without_aof = tuple(node for node, it in compared if it.turns_on_aof)
     turn.stop_if("edits", failures(answers))
     return groups
 

@@ -8,17 +8,18 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 
 from ....module_utils._host.comparison import PENDING, UNKNOWN
 from ....module_utils._model.abridged import abridged, grouped
 from ..kinds import kind_of
-from ..pending_edits import Answer
-from .look import Look, services_to_restart
+from ..pending_edits import Answer, Comparison
+from .look import Look, servers_left_running, services_to_restart
 from .state_file import Record, with_checksums
 
 _NOT_KNOWN = "the run cannot tell whether it is up to date"
+_REPLACED = "a server runs a program or library that has been replaced"
 _STOPPED = "a server is stopped"
 
 
@@ -32,8 +33,9 @@ def with_due_hosts(
     # A host that an earlier run has left alone is judged anew.
     record = replace(record, hosts=(*record.hosts, *record.skipped), skipped=())
     revised, again = _with_changes(record, looks, answers, record.done if keeps_done else ())
-    asked = {host: it for host, it in looks.items() if it.has_asked_packages and host not in record.in_hand}
-    due = {host: why_due(look) for host, look in asked.items()}
+    asked = {host: it for host, it in looks.items() if host in record.hosts and host not in record.in_hand}
+    due = {host: why_due(it) for host, it in asked.items() if it.has_asked_packages}
+    due |= {host: why_restart(*_restarted(it, answers, host)) for host, it in asked.items() if it.kind.compares}
     # Where the host has told, that counts. Only otherwise does a changed rolling_packages repeat a finished host.
     again = {host: why for host, why in again.items() if due.get(host, _NOT_KNOWN) == _NOT_KNOWN}
     again |= {host: due[host] for host in record.done if due.get(host, "") not in ("", _NOT_KNOWN, _STOPPED)}
@@ -56,17 +58,77 @@ def why_due(look: Look) -> str:
     """Return why an upgrade has work to do on a host whose package manager was asked; empty if it has none."""
     if look.has_updates:
         return "a package is missing or has a newer version"
+    why = _of_programs(look)
+    return _NOT_KNOWN if look.has_updates is None and why != _REPLACED else why
+
+
+def why_restart(look: Look, comparisons: Mapping[str, Comparison]) -> str:
+    """Return why the servers of a host need a restart; empty if they need none. ``comparisons`` has its nodes' files."""
+    kinds = {it.kind for comparison in comparisons.values() for it in comparison.differences}
+    of_programs = _of_programs(look) if look.has_answered else _NOT_KNOWN
+    silent = [it for it in look.servers if not (it.pid or it.is_sentinel)]
+    unknown = [it for it in comparisons.values() if not (it.knows_every_edit or it.fault)]
+    reasons = {
+        "its configuration has a pending edit": PENDING in kinds,
+        _REPLACED: of_programs == _REPLACED,
+        "a unit has changed since its server started": set(services_to_restart(look)) & set(look.facts.edited),
+        "its configuration differs from what a node runs, and that may be an edit": UNKNOWN in kinds,
+        "its configuration is newer than its node, and the run cannot tell what has changed": unknown,
+        _NOT_KNOWN: _faults(look, comparisons) or (silent and of_programs != _STOPPED),
+    }
+    return next((reason for reason, applies in reasons.items() if applies), of_programs)
+
+
+def lasting_doubts(looks: Mapping[str, Look], answers: Sequence[Answer], hosts: Collection[str]) -> list[str]:
+    """Refuse the ``hosts`` of which no run could tell whether they need a restart, because each run would restart them."""
+    asked = {host: it for host, it in looks.items() if host in hosts and it.kind.compares and it.has_answered}
+    faults = ((host, it) for host, look in asked.items() for it in _faults(*_restarted(look, answers, host))[:1])
+    return [
+        f"On {abridged(them)}, the run cannot tell whether a restart is needed, because {fault}. Mend that, or set "
+        "rolling_maintenance_tasks to restart, which restarts every host."
+        for fault, them in grouped(faults).items()
+    ]
+
+
+def _restarted(look: Look, answers: Sequence[Answer], host: str) -> tuple[Look, dict[str, Comparison]]:
+    """Return the look at the servers that a restart of the host reaches, and the comparisons of its nodes.
+
+    A server that the user's ``rolling_services`` leaves out would make its host due in every run.
+    """
+    others = [] if look.has_default_services else servers_left_running(look)
+    servers = tuple(it for it in look.servers if it not in others)
+    found = {address: row for it in answers if it.item.host == host for address, row in it.comparisons.items()}
+    nodes = (it.address for it in servers if not it.is_sentinel)
+    return replace(look, servers=servers), {it: found[it] for it in nodes if it in found}
+
+
+def _faults(look: Look, comparisons: Mapping[str, Comparison]) -> list[str]:
+    """Return what keeps every run from comparing the servers of a host with their files."""
+    unseen = Comparison("its redis.conf is out of reach, as in a container's image")
+    nodes = (it for it in look.servers if it.pid and it.config_file and not it.is_sentinel)
+    faults = [fault for it in nodes if (fault := comparisons.get(it.address, unseen).fault)]
+    if None in _are_stale(look, of_silent=False):
+        faults.insert(
+            0, f"it runs as {look.facts.user}, not as root" if look.facts.user else "it finds no process of a server"
+        )
+    return faults
+
+
+def _are_stale(look: Look, of_silent: bool) -> list[bool | None]:
+    """Return for each process of a server whether it runs replaced code; ``None`` if that cannot be seen."""
     running = [it for it in look.servers if it.pid]
     pids = [look.containers[it].server_pid if it in look.containers else str(it.pid) for it in running]
     # A server that does not answer may be any of the host's processes.
-    if len(running) < len(look.servers):
+    if of_silent and len(running) < len(look.servers):
         pids += [it.pid for it in look.facts.process if it.pid not in pids]
-    are_stale = [look.facts.of(pid).is_stale for pid in pids]
+    return [look.facts.of(pid).is_stale for pid in pids]
+
+
+def _of_programs(look: Look) -> str:
+    are_stale = _are_stale(look, of_silent=True)
     if any(are_stale) or set(services_to_restart(look)) & set(look.facts.outdated):
-        return "a server runs a program or library that has been replaced"
-    if look.has_updates is None or None in are_stale:
-        return _NOT_KNOWN
-    return _STOPPED if len(pids) < len(look.servers) else ""
+        return _REPLACED
+    return _NOT_KNOWN if None in are_stale else _STOPPED if len(are_stale) < len(look.servers) else ""
 
 
 def _with_changes(
@@ -74,7 +136,7 @@ def _with_changes(
 ) -> tuple[Record, dict[str, str]]:
     """Return the state with what each host is given now, and the finished hosts that were given something else.
 
-    redis.conf counts only for ``restart`` and ``reboot``, because other maintenance tasks may edit it themselves.
+    redis.conf counts only for a restart and a reboot, because other maintenance tasks may edit it themselves.
     """
     compared = {host: look for host, look in looks.items() if host not in kept}
     kind = kind_of(record.maintenance)

@@ -35,6 +35,7 @@ class Facts:
         oneshot: Those of them that only run a job. A start would repeat it.
         disabled: A service that nothing starts at boot -> the state of its unit file, such as ``static``.
         changed: The services whose unit files may have changed since systemd read them.
+        edited: Those whose unit files have changed since they started, if the maintenance has asked for that.
         definition: The unit of a server -> a checksum of its files.
         elsewhere: What runs those servers of the host that no engine shows to root, such as Kubernetes.
         server: The services whose main process is a server. ``replaced`` has those whose program has been deleted,
@@ -59,6 +60,7 @@ class Facts:
     oneshot: tuple[str, ...]
     disabled: Mapping[str, str]
     changed: tuple[str, ...]
+    edited: tuple[str, ...]
     definition: Mapping[str, str]
     elsewhere: tuple[str, ...]
     server: tuple[str, ...]
@@ -249,7 +251,7 @@ class Look:
         return self.unit_of(name) if may_run_it and not self.runs_foreign_server(name) else ""
 
 
-def questions(look: Look, planned: Look) -> dict[str, list[str]]:
+def questions(look: Look, planned: Look) -> dict[str, object]:
     """Return the option ``look`` of the module ask_host, which asks a host for what its maintenance needs.
 
     The servers may have restarted since the look of the plan, so the host is also asked for what that has found.
@@ -266,6 +268,7 @@ def questions(look: Look, planned: Look) -> dict[str, list[str]]:
         "owners": list(dict.fromkeys(filter(None, owners))),
         # A package may also be given by a version, a pattern or a file.
         "packages": [it for it in look.packages if re.fullmatch(r"[a-z0-9+-]+", it)],
+        "edits": look.kind.compares and not planned.has_answered,
     }
 
 

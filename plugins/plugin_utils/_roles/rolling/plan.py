@@ -23,10 +23,10 @@ from ..._records.health import Health, MasterView, root_causes
 from ..._records.parser import Names, parse
 from ..checks import CURED_BY_A_MOVE
 from ..differences import erased_sentinel_edits, restart_lines
-from ..kinds import READY_MADE
+from ..kinds import READY_MADE, kind_of
 from ..pending_edits import Answer
 from .blocked_replicas import Repair, hidden_losses, plan_repairs, read_blockers, reopen_hosts
-from .due import with_due_hosts
+from .due import lasting_doubts, with_due_hosts
 from .edits import Mount, files_of, find_mounts, left_out, sentinel_files, survey, unsaved_role_warnings, with_mounts
 from .groups import MasterGroup, RefusalError, Sentinel, cordoned_hosts, read_groups, with_stopped_sentinels
 from .inventory import (
@@ -43,6 +43,7 @@ from .order import batches, shared_machine_obstacles
 from .plan_text import plan_lines, summary
 from .readiness import failed_save_warnings, judge_hosts
 from .refused_writes import MIN_REPLICAS, refused_writes
+from .saved_roles import wrong_roles
 from .servers import servers_on
 from .state_file import (
     Record,
@@ -59,7 +60,9 @@ from .state_file import (
 )
 from .takedown import one_machine_obstacle, takedown_obstacles
 
-_NO_MAINTENANCE = "Set rolling_maintenance_tasks to restart, reboot, upgrade, or the path of your own task file."
+_NO_MAINTENANCE = (
+    "Set rolling_maintenance_tasks to restart, restart_if_needed, reboot, upgrade, or the path of your own task file."
+)
 STALE_STATE_AGE_S = 7 * 86_400
 """The age from which a state file is resumed only with ``rolling_resume``.
 
@@ -125,7 +128,7 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
     """
     inputs = parse(PlanInput, results)
     nothing: dict[str, Any] = {"refusal": "", "batches": [], "order": [], "serial": [1], "lines": [], "state": {}}
-    nothing |= {"hosts": [], "files": [], "notes": []}
+    nothing |= {"hosts": [], "files": [], "notes": [], "wrong_roles": []}
     if inputs.failure:
         return {**nothing, "refusal": inputs.failure}
     obstacles = [*inputs.missing, *([] if inputs.maintenance else [_NO_MAINTENANCE])]
@@ -163,6 +166,7 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
     obstacles += [_after_deadline(inputs), _outside_limit(left, inputs.selected or left)]
     obstacles += ["" if is_resumed else _existing_cordons(cordoned), *_held_nodes(inputs), *unsafe, *doomed]
     obstacles += hidden_losses(groups, inputs.health, inputs.waivers, left)
+    obstacles += lasting_doubts(inputs.looks, inputs.answers, set(left) - set(record.in_hand))
     if any(obstacles):
         return {**nothing, "refusal": _refusal(obstacles)}
     if inputs.lacks_state_folder:
@@ -196,6 +200,11 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
     warnings += [f"Warning: {obstacle}" for obstacle in shared_machine_obstacles(groups, in_turn)]
     doubts += [*unsaved_roles, *failed_save_warnings(inputs.masters, groups, in_turn)]
     doubts += limit_warnings(groups, in_turn, inputs.selected)
+    compared = [
+        it for it in answers if it.item.host in (*wanted, *record.skipped) and kind_of(inputs.maintenance).compares
+    ]
+    to_correct, of_roles = wrong_roles(groups, compared, inputs.hosts, inputs.rewrite_config)
+    doubts += of_roles
     outsiders = [] if inputs.wanted else _outside_the_inventory(groups)
     return {
         **nothing,
@@ -204,6 +213,7 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         "disabled": {host: disabled_units(look) for host, look in inputs.looks.items()},
         "edits": {**edits, "mounts": record.mounts},
         "interrupted": order[0] if order and (record.pending or edits["are_copied"]) else [],
+        "wrong_roles": list(map(asdict, to_correct)),
         "batches": order,
         "order": in_turn,
         "serial": [len(batch) for batch in order] or [1],
@@ -212,7 +222,7 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
             *description,
             *again,
             *plan_lines(groups, order, record, inputs.looks, inputs.give_back),
-            *restart_lines(it for it in answers if it.item.host in in_turn),
+            *restart_lines(it for it in answers if it.item.host in (*in_turn, *record.skipped)),
             *outsiders,
             *warnings,
             *(f"Warning: {doubt}" for doubt in doubts),

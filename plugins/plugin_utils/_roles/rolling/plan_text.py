@@ -19,10 +19,11 @@ from .look import Look, needs_reload, services_to_restart
 from .state_file import Record
 
 _FAILBACK = "In the end, each master moves back to where it was."
+_UNSEEN_EDITS = "A dry run sees only the files on disk, and not the edits that --check has skipped."
 
 
 def summary(groups: Sequence[MasterGroup], hosts: Sequence[str], looks: Mapping[str, Look], give_back: bool) -> str:
-    """Return the headline of a dry run: the hosts to maintain and the masters to move; empty if no host is left."""
+    """Return the headline of a dry run: the hosts to maintain and the masters to move."""
     masters = sorted(group.name for group in groups if group.master_on(hosts))
     work = grouped((host, _work(looks[host])) for host in hosts if host in looks)
     looks_first = any(it.kind.installs and not (it.has_before_tasks or it.has_asked_packages) for it in looks.values())
@@ -37,7 +38,8 @@ def summary(groups: Sequence[MasterGroup], hosts: Sequence[str], looks: Mapping[
         *[f"It would move {abridged(masters)}."] * bool(masters),
         *[_FAILBACK] * give_back,
     ]
-    return " ".join(sentences) if hosts else ""
+    caveat = [_UNSEEN_EDITS] if any(it.kind.compares for it in looks.values()) else []
+    return " ".join([*sentences, *caveat] if hosts else caveat)
 
 
 def plan_lines(

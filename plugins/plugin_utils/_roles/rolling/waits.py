@@ -16,6 +16,7 @@ from ..._common.results import Result
 from ..._records.health import Topology
 from ..._records.parser import parse
 from ..._records.task import TaskResult
+from ..kinds import kind_of
 from . import watch
 from .aof import Files, timeout_message, unfinished_files, waiting_line
 from .batch import plan_takedown
@@ -31,10 +32,20 @@ ASK_HOST_AFTER_S = 20.0
 
 def wait_for_aof(turn: Turn) -> None:
     """Wait for append-only files once more, because a former master may have needed a full resync."""
-    if turn.plan.moves and await_aof(turn, turn.topology(), "drain"):
+    if (_enable_aof(turn) or turn.plan.moves) and await_aof(turn, turn.topology(), "drain"):
         names = ", ".join(it.name for it in turn.groups(turn.topology()) if it.master_on(turn.batch.hosts))
         moved_back = f"the master of {names} moved back to this host during the wait for an append-only file"
         turn.stop_if("drain", names and moved_back)
+
+
+def _enable_aof(turn: Turn) -> bool:
+    """Turn on the append-only files that the restarts will load. A node that starts without that file starts empty."""
+    nodes = turn.progress.without_aof if kind_of(turn.record.maintenance).compares else ()
+    for node in nodes:
+        turn.show([f"{node}: turns on its append-only file before the restart"])
+        why = parse(TaskResult, turn.run_module("wait_for_servers", {"_enable_aof": node})).failure(final_key="settled")
+        turn.stop_if("drain", why and f"CONFIG SET appendonly yes has failed, so {node} was not restarted: {why}")
+    return bool(nodes)
 
 
 def start_watcher(turn: Turn) -> None:

@@ -114,3 +114,27 @@ def test_sentinel_is_compared_with_its_own_file(server):
     ]
     pool = SimpleNamespace(sentinel=lambda _address: SimpleNamespace(query=lambda *_words: [row]))
     assert server.kinds(is_sentinel=True, running=_of_sentinel(pool, "a")) == {"shop quorum": "pending"}
+
+
+@pytest.mark.parametrize(
+    ("text", "key", "value"),
+    [
+        ("hz 10\n", "saved_master", ""),
+        ("SLAVEOF a 1\nreplicaof b 2\n", "saved_master", "b:2"),
+        ("replicaof no one\n", "saved_master", ""),
+        ("requirepass new\n", "ignores_requirepass", False),
+        ("requirepass new\nuser default on nopass ~* +@all\n", "ignores_requirepass", True),
+        ("requirepass new\nuser default on >new ~* +@all\n", "ignores_requirepass", False),
+    ],
+)
+def test_answer_has_the_saved_role_and_an_overridden_password(server, text, key, value):
+    server.settings["requirepass"] = ""
+    server.file.write_text(text)
+    assert server.ask()[key] == value
+
+
+@pytest.mark.parametrize("writes_note", [True, False])
+def test_only_a_note_shows_every_edit_of_a_file_that_is_newer_than_the_node(server, writes_note):
+    assert server.ask(writes_note=writes_note)["knows_every_edit"]
+    server.file.write_text("dir ./\n")
+    assert server.ask()["knows_every_edit"] == writes_note

@@ -64,7 +64,10 @@ def test_plan_says_once_what_it_could_not_compare():
 
 def test_plan_names_the_edit_of_a_sentinel_that_it_does_not_restart():
     (line,) = lines(differing("redis-2", EDIT, server=SENTINEL, is_sentinel=True), wanted="redis-1")
-    assert line == "redis-2: a switchover will erase shop quorum 2 -> 1 from sentinel.conf. Use SENTINEL SET"
+    assert (
+        line
+        == "redis-2: the next switchover or failover erases shop quorum 2 -> 1 from sentinel.conf. Use SENTINEL SET"
+    )
 
 
 def restart(differences, values, of_master=(), state=None, server=NODE, health=None, **more):
