@@ -7,13 +7,18 @@ from __future__ import annotations
 
 import importlib.util
 import json
+import os
 import re
+import signal
+import subprocess
 from pathlib import Path
 
 import pytest
 
 from lab import Deployment
 from lab.checkout import CHECKOUT
+from lab.faults.command_proxy import CommandFaultProxy
+from lab.runners.ad_hoc import ad_hoc_command
 
 PYTHON = """#!/bin/sh
 echo "${{REDIS_HA_MODULE_FILE##*/}}" >>{log}
@@ -117,3 +122,45 @@ def test_module_runs_in_a_fork_only_if_a_new_python_would_be_the_same_and_return
     assert [" EXEC " in it for it in runs] == [False, False, True], output
     assert re.findall(r"ENDED (\w+ \d)", output) == ["sentinel_unreachable 1"] * 3
     assert "hunter2" not in re.sub(r"(?m)^\d+ .*", "", output), "only Ansible's quote of the play may have it"
+
+
+def press_ctrl_c(pid):
+    os.killpg(pid, signal.SIGINT)
+
+
+def kill_with_its_worker(pid):
+    workers = [int(it) for file in Path(f"/proc/{pid}/task").glob("*/children") for it in file.read_text().split()]
+    for each in (pid, *workers):
+        os.kill(each, signal.SIGKILL)
+
+
+@pytest.mark.parametrize("end_ansible", [pytest.param(press_ctrl_c, marks=pytest.mark.ci), kill_with_its_worker])
+def test_fork_finishes_its_switchover_if_ansible_ends_while_there_is_no_master(workspace, tmp_path, end_ansible):
+    # Sentinel would repair nothing within the time of this test.
+    with (
+        Deployment(down_after_ms=600_000) as deployment,
+        CommandFaultProxy(deployment.addresses, "SENTINEL FAILOVER", instead=lambda: end_ansible(run.pid)) as wire,
+        (tmp_path / "output").open("w") as output,
+    ):
+        old = deployment.master()
+        options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
+        options["address_map"] = [f"{server}={proxy}" for server, proxy in wire.address_map.items()]
+        run = subprocess.Popen(
+            [*ad_hoc_command("failover", options), "-vvv"],
+            env=workspace.environment(),
+            stdin=subprocess.DEVNULL,
+            stdout=output,
+            stderr=output,
+            start_new_session=True,
+            # A shell starts background jobs with SIGINT ignored.
+            preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
+        )
+        try:
+            run.wait(120)
+            assert wire.struck, (tmp_path / "output").read_text()
+            deployment.wait_ready(60)
+        finally:
+            run.kill()
+            run.wait()
+        assert (deployment.master() is old, deployment.master().command("SET", "key", 1)) == (False, True)
+    assert not re.search(" EXEC |CHANGED", (tmp_path / "output").read_text()), "no new Python, and no result"
