@@ -5,13 +5,17 @@
 
 from __future__ import annotations
 
+import shlex
 import subprocess
 import sys
 
 import pytest
 from tools import passed
+from tools.suites import LINTERS, STAGES
 
-pytestmark = [pytest.mark.tooling, pytest.mark.ci]
+from lab.runners.make import call_recording_scripts, checkout_for_make, environment_of_make, recorded_calls
+
+pytestmark = pytest.mark.tooling
 
 CONFTEST = """
 from tools import passed
@@ -30,6 +34,7 @@ def test_it(name):
 """
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("processes", [0, 2])
 def test_second_call_runs_only_the_files_with_a_test_that_has_not_passed(tmp_path, processes):
     (tmp_path / "conftest.py").write_text(CONFTEST)
@@ -51,6 +56,7 @@ def test_second_call_runs_only_the_files_with_a_test_that_has_not_passed(tmp_pat
     assert record.summary().endswith("Failed before it passed: 1\n  test_b.py::test_it[flaky]\nSkipped: 0\nLeft: 0")
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("changed", "left"),
     [("plugins", set()), ("tests/a.py", {"molecule"}), ("galaxy.yml", {"molecule", "tests/a.py::test"})],
@@ -60,3 +66,25 @@ def test_change_voids_only_what_depends_on_it(tmp_path, monkeypatch, changed, le
     passed.Record(str(tmp_path)).note("passed", "molecule", "lint", "tests/a.py::test")
     monkeypatch.setattr(passed, "digest", lambda *paths: "new" if {changed, "."} & set(paths) else "old")
     assert passed.Record(str(tmp_path)).passed() == left
+
+
+def test_make_release_runs_only_what_the_record_lacks_and_says_what_is_left(tmp_path):
+    programs = dict(call_recording_scripts(tmp_path / "calls", "python", "pytest", "mypy"))
+    programs[".cache/venv/bin/mypy"] += "; exit 1"
+    only_nox = f'[ "$2" != nox ] || exec {shlex.quote(sys.executable)} "$@"\n'
+    programs[".cache/venv/bin/python"] = only_nox + programs[".cache/venv/bin/python"]
+    checkout = checkout_for_make(tmp_path, programs)
+    record = passed.Record(str(checkout / ".cache/pytest/d/passed"))
+    record.note("passed", *LINTERS.keys() - {"types"}, "molecule", "coverage", "contract")
+
+    def release():
+        (tmp_path / "calls").write_text("")
+        command = ["make", "release", "VERSION=2.0.0"]
+        ran = subprocess.run(command, cwd=checkout, env=environment_of_make(), capture_output=True, check=False)
+        return ran.returncode, [call[0] for call in recorded_calls(tmp_path / "calls")[2:]], ran.stdout.decode()
+
+    status, calls, output = release()
+    assert (status, calls, "\n  ".join(["Left: 4", "types", *STAGES]) in output) == (2, ["mypy"], True), output
+    record.note("passed", "types")
+    status, calls, output = release()
+    assert (status, calls, "Left: 0" in output) == (0, [*["pytest"] * len(STAGES), "python"], True), output

@@ -72,12 +72,17 @@ def run_steps(session: nox.Session, steps: Sequence[Step]) -> None:
         session.skip()
 
 
+def end_with_summary(record: passed.Record) -> None:
+    """Let the last lines say what is left. The stages are due until they have looked for tests that have not passed."""
+    atexit.register(lambda: print(record.summary()))
+    record.note("due", *STAGES)
+
+
 def run_unless_passed(session: nox.Session, steps: Sequence[Step], record: passed.Record) -> None:
     """Run a session of `make test-all`. A stage of the integration tests remembers each test itself."""
     if session.name == "contract":
         # It is the first session of the last call of nox.
-        atexit.register(lambda: print(record.summary()))
-        record.note("due", *STAGES)
+        end_with_summary(record)
     if session.name in record.passed():
         session.log("It has passed on this code before.")
         return
@@ -86,6 +91,9 @@ def run_unless_passed(session: nox.Session, steps: Sequence[Step], record: passe
         run_steps(session, steps)
     except CommandFailed:
         record.note("failed", session.name)
+        if session.name not in ("contract", *STAGES):
+            # make will not come to that last call.
+            end_with_summary(record)
         raise
     except nox.sessions._SessionSkip:
         record.note("skipped", session.name)

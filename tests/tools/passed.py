@@ -95,6 +95,12 @@ class Remember:
         if self.worker in ("", "gw0"):
             self.record.note("due", *(it.nodeid for it in items if it.nodeid not in passed))
 
+    @pytest.hookimpl(optionalhook=True)
+    def pytest_xdist_node_collection_finished(self, ids):
+        """Hash each file as it was loaded. An edit during the run must not count as passed."""
+        for name in ids:
+            version_of(name)
+
     def pytest_runtest_logreport(self, report):
         outcome = self.seen[report.nodeid] = max(report.outcome, self.seen.get(report.nodeid, "passed"), key=RANK.index)
         if not self.worker and (report.when == "teardown" or report.failed):
