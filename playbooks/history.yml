@@ -5,7 +5,7 @@
 # Show past switchovers from a history file.
 #
 # The other playbooks write this file when you give them `history_file`. If `master_name` is set, even in the inventory,
-# only that master's entries are shown. It contacts no server, and does not accept `--limit`.
+# only that master's switchovers and maintenances are shown. It contacts no server, and does not accept `--limit`.
 #
 # ansible-playbook redis_ha.sentinel.history -e history_file=/var/log/redis-moves.jsonl
 - name: Follow --limit

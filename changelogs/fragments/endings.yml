@@ -7,7 +7,18 @@ minor_changes:
   - >-
     The Markdown report counts the checks that have passed, and after a switchover without findings it leaves out the
     plan, the steps and the events. The HTML report still has them all.
+  - >-
+    After Ctrl-C or a lost host, every playbook that changes something prints what it has seen and the command to run
+    next, and adds a line to the history. Only ``rolling_maintenance`` did.
+  - >-
+    The history's line for a whole run has ``master_names``, and fills ``started_at`` and ``lossless``. That of a rolling
+    maintenance also has ``hosts``, ``versions`` and ``packages``. The playbook ``history`` shows the hosts, and where a
+    run has stopped.
 bugfixes:
+  - >-
+    ``history`` - with a ``master_name``, also from the inventory, it hid the lines of whole runs, and with them the
+    maintenances that had failed.
+  - The history and the report take the operator from ``LOGNAME`` if ``USER`` is not set, as under cron.
   - >-
     ``status``, ``precheck`` and ``postcheck`` - if no Sentinel answers, the headline of the error is the cause, and not
     that a ``failed_when`` expression was true.

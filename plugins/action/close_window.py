@@ -276,7 +276,10 @@ class ActionModule(WindowAction):
         earlier = [(move, left.author, files) for moves, left in found for move in moves]
         recorded = [move for move in verdict.window.recorded if move.id]
         entries = [*earlier, *((move, self.author, files) for move in (*recorded, *own))]
-        failure = self.add_to_history(entries, self._stop_keys(verdict) if verdict.window.failure else {})
+        of_the_run = self.run_keys(verdict.window, self.description.get("state") or {})
+        failure = self.add_to_history(
+            entries, of_the_run | (self._stop_keys(verdict) if verdict.window.failure else {})
+        )
         if not failure:
             # A pending record that cannot be removed is harmless, because the history never adds an id twice.
             with contextlib.suppress(OSError):
@@ -340,7 +343,7 @@ class ActionModule(WindowAction):
             return ""
         is_guarded = any(self.options.get(name) for name in ("target", "avoid", "expected_master"))
         expected = self._master_before if self._has_one_master and not is_guarded else ""
-        return self.command(lambda run: resume(run, (), expected) if run.has_one_deployment else "")
+        return self.command(lambda run: resume(run, expected_master=expected) if run.has_one_deployment else "")
 
     def _footer_lines(self, verdict: Verdict, note: str, reports: Sequence[str]) -> list[str]:
         again = self._resume_command(verdict)

@@ -26,4 +26,8 @@ class ActionModule(MoveAction):
 
     def formatter(self) -> DrainFormatter:
         """Return the formatter that prints one progress line for each finished switchover."""
-        return DrainFormatter(self.before_move_is_shown)
+        return DrainFormatter(self.before_move_is_shown or self._note_move)
+
+    def _note_move(self, row: Result) -> None:
+        if self.window:
+            self.window.note_moves(results=[row])

@@ -67,7 +67,17 @@ class ActionModule(MoveOnceAction):
 
     def formatter(self) -> MoveFormatter:
         """Return the formatter that turns the switchover's progress events into terminal lines."""
-        return MoveFormatter(boolean(self._task.args.get("brief", False), strict=False), self.shows_every_step)
+        is_brief = boolean(self._task.args.get("brief", False), strict=False)
+        return MoveFormatter(is_brief, self.shows_every_step, self._note_promotion)
+
+    def planned(self) -> list[dict[str, Any]]:
+        """Return the switchover of the role failover, which begins at the master that its pre-check has seen."""
+        before = parse(Health, self.window.description.get("before") if self.window else None)
+        return [{"old_master": before.snapshot.master}] if before.snapshot.master else []
+
+    def _note_promotion(self, node: str) -> None:
+        if self.window and self.planned() != [{"old_master": node}]:
+            self.window.note_moves(promoted=node)
 
     def ended(self, result: dict[str, Any]) -> str:
         """Summarize the result in one line: the outcome, then the module's message or the new master's address."""

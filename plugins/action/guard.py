@@ -17,12 +17,13 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ..module_utils._input.inventory_names import entries_in
 from ..module_utils._input.secrets import printable
 from ..plugin_utils._action.locating import LocatingAction, cause_of
+from ..plugin_utils._action.window import WindowAction
 from ..plugin_utils._common.display import FULL_VERBOSITY, quiet, show
 from ..plugin_utils._common.play import play_of
 from ..plugin_utils._common.text import listed
 from ..plugin_utils._common.variables import CHECK_ROLES
-from ..plugin_utils._guard.catalog import PLAYBOOKS, all_names, defaults, own_specs, own_templates
-from ..plugin_utils._guard.entry import Entry, with_earlier_results
+from ..plugin_utils._guard.catalog import CHANGING, PLAYBOOKS, all_names, defaults, own_specs, own_templates
+from ..plugin_utils._guard.entry import RUN_FILE, Entry, with_earlier_results
 from ..plugin_utils._guard.ignored_guards import would_be_broken
 from ..plugin_utils._guard.inventory import Inventory
 from ..plugin_utils._guard.limit import Limit
@@ -64,6 +65,15 @@ def _has_moved_a_master(task_vars: Mapping[str, Any]) -> bool:
     return any(variables.get("__failover_move", {}).get("changed") for variables in hosts)
 
 
+def _begins_a_change(role: object, found: Mapping[str, Any], task_vars: Mapping[str, Any]) -> bool:
+    """Return whether this host now begins a run that must end with a summary, even if Ansible cuts it short."""
+    if found.get("failed") or found.get("check_mode") or role == "fleet" or role not in CHANGING.values():
+        return False
+    # A rolling maintenance checks its variables again in each play.
+    is_first_play = role == "rolling" and not {"__rolling_start", "__rolling_guard"} & task_vars.keys()
+    return is_first_play or found.get("next_tasks") == RUN_FILE
+
+
 class ActionModule(LocatingAction):
     """Validates the user's variables before a role or playbook starts, and returns them as options.
 
@@ -86,6 +96,8 @@ class ActionModule(LocatingAction):
             # Otherwise the user's task file would begin the maintenance anew. The role's rescue still needs the options.
             msg = "Your tasks have included a file of the role rolling, such as main.yml. Give your file another name."
             found |= {"failed": True, "msg": msg}
+        if _begins_a_change(role := self._task.args.get("role"), found, task_vars):
+            WindowAction.beside(self, task_vars, {"role": role, "guard": found}).note_moves()
         return quiet({**result, "changed": False, **found}, self._display.verbosity)
 
     def _select(self, task_vars: dict[str, Any]) -> dict[str, Any]:

@@ -28,8 +28,8 @@ options:
     required: true
   planned:
     description:
-      - The moves that are about to be made, each with C(name) and C(old_master). They are stored beside the history, if
-        there is one.
+      - The moves that are about to be made, each with C(name) and C(old_master). A run that is cut short names them
+        as it exits. They are also stored beside the history, if there is one.
     type: list
     elements: dict
   results:

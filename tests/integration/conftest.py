@@ -106,7 +106,7 @@ TOO_SLOW_FOR_CI = tuple(
         "unsaved",
         "why",
     )
-)
+) + (f"{HERE}transcripts/test_endings.py",)
 """The exceptions: of these files, CI runs only the marked tests. The rest takes over half an hour on two cores."""
 
 

@@ -63,7 +63,7 @@ def record_pending(workspace: Workspace, environment: Mapping[str, str], folder:
     workspace.type(
         "exec ansible-playbook redis_ha.sentinel.failover -e master_name=mymaster -e history_file=killed.jsonl >killed.log 2>&1",
         ANSIBLE_CALLBACK_PLUGINS=str(CHECKOUT / "tests/lab/runners/callbacks"),
-        LAB_KILL_AT="Record the result of the move",
+        LAB_KILL_AT="Wait for late replicas",
         LAB_KILL_COUNT="1",
         **environment,
     )

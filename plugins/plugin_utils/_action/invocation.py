@@ -107,7 +107,8 @@ def names_of(playbook: str) -> PlaybookVariables:
     """Return the variable names that a playbook accepts for each option. The playbook must be named after its role."""
     short = catalog.short_names(playbook)
     spellings: dict[str, list[str]] = {}
-    for variable in sorted(set(catalog.followed(playbook) or ()) - set(short.values()), key=_variable_sort_key):
+    followed = catalog.followed(playbook) or {*short, *(f"redis_ha_{name}" for name in _DELEGATION_OPTIONS)}
+    for variable in sorted(set(followed) - set(short.values()), key=_variable_sort_key):
         option = variable.removeprefix("redis_ha_").removeprefix(f"{playbook}_")
         spellings.setdefault(option, []).extend(filter(None, (short.get(variable), variable)))
     return PlaybookVariables(

@@ -45,10 +45,10 @@ def leave(key: Sequence[str], text: str) -> None:
         withdraw(key)
 
 
-def leave_record(key: Sequence[str], history: str, record: Mapping[str, Any]) -> None:
-    """Have ``record`` appended to the history file at the end, with the time of then."""
+def leave_records(key: Sequence[str], history: str, records: Sequence[Mapping[str, Any]]) -> None:
+    """Have ``records`` appended to the history file at the end. One without an end gets the time of then."""
     with contextlib.suppress(OSError):
-        replace_file(_path(key).with_suffix(".json"), json.dumps([history, record]), 0o600)
+        replace_file(_path(key).with_suffix(".json"), json.dumps([history, records]), 0o600)
 
 
 def withdraw(key: Sequence[str]) -> None:
@@ -65,6 +65,6 @@ def _print_what_is_left() -> None:
     for path in sorted(Path(constants.DEFAULT_LOCAL_TMP).glob(f"{_PREFIX}{'?' * 64}")):
         show(Display(), path.read_text(encoding="utf-8"))
     for path in Path(constants.DEFAULT_LOCAL_TMP).glob(f"{_PREFIX}*.json"):
-        history, record = json.loads(path.read_text(encoding="utf-8"))
+        history, records = json.loads(path.read_text(encoding="utf-8"))
         with contextlib.suppress(OSError):
-            history_file.append(history, [{**record, "ended_at": in_utc(time.time())}])
+            history_file.append(history, [{**it, "ended_at": it["ended_at"] or in_utc(time.time())} for it in records])

@@ -24,9 +24,11 @@ from ...module_utils._model.move_options import MOVE_OPTIONS
 from .._common.play import runs_freely
 from .._common.results import server_ids
 from .._common.text import address, listed
+from .._guard.variables import evaluate
 from .live import LiveAction
 from .own_files import OwnFiles
 from .terminal import runs_once
+from .window import WindowAction
 
 MOVE_VARIABLE = "__redis_ha_move_options"
 """The task variable in which a role passes the options of a move, as one dictionary.
@@ -37,6 +39,7 @@ Ansible warns about a template in ``args``, and ``module_defaults`` of a role wo
 FAILBACK_VARIABLE = "__redis_ha_failback_waivers"
 """The task variable in which a role passes the further waivers of a failback."""
 
+_NOTED_ROLES = ("failover", "drain", "move_back", "replace_host")
 _OPTIONS_MAKING_MOVE_IDEMPOTENT = ("target", "avoid", "expected_master")
 _PER_HOST_RESULT_KEYS = ("ansible_facts", "deprecations", "exception", "invocation", "warnings")
 _SERVERS_UNIDENTIFIED = {
@@ -60,6 +63,7 @@ class MoveAction(LiveAction):
     """An action plugin that merges the calling role's switchover options into the task's arguments."""
 
     moves_masters = True
+    window: WindowAction | None = None
     _has_run = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
@@ -84,8 +88,25 @@ class MoveAction(LiveAction):
             self._task.args = {**self._task.args, **of_role, **of_play}
             if carried := self._templar.template(task_vars.get(FAILBACK_VARIABLE)):
                 self._task.args["waivers"] = [*listed(self._task.args["waivers"]), *carried]
+        self.window = self._window_of_role(task_vars or {})
+        if self.window:
+            self.window.note_moves(self.planned())
         with ExitStack() as self._afterwards:
-            return self.completed(super().run(tmp, task_vars), task_vars or {})
+            result = self.completed(super().run(tmp, task_vars), task_vars or {})
+            if self.window:
+                self.window.note_moves(results=[result])
+            return result
+
+    def _window_of_role(self, task_vars: Mapping[str, Any]) -> WindowAction | None:
+        """Return the record of the role's run, unless this task moves nothing or the role keeps that record itself."""
+        role = task_vars.get("role_name")
+        if role not in _NOTED_ROLES or self._task.check_mode or not self.is_collection_task():
+            return None
+        return WindowAction.beside(self, task_vars, evaluate(self._templar, task_vars[f"__{role}_run"]))
+
+    def planned(self) -> list[dict[str, Any]]:
+        """Return the switchovers that this task begins, if the role has not recorded them."""
+        return []
 
     def completed(self, first: dict[str, Any], _task_vars: dict[str, Any]) -> dict[str, Any]:
         """Return the task's result, given the module's. The nodes' files are put back only after this."""

@@ -69,10 +69,15 @@ LONG_STEP_S = 10.0
 
 
 class MoveFormatter:
-    """Formats the progress events of one switchover as terminal lines, in the order in which they arrive."""
+    """Formats the progress events of one switchover as terminal lines, in the order in which they arrive.
 
-    def __init__(self, is_brief: bool = False, with_steps: bool = True) -> None:
-        self.step = ""
+    ``record`` gets the address of a promoted node before its line is printed.
+    """
+
+    def __init__(
+        self, is_brief: bool = False, with_steps: bool = True, record: Callable[[str], None] | None = None
+    ) -> None:
+        self.step, self._record = "", record
         self._hidden = USUAL if is_brief else frozenset(() if with_steps else (EntryKind.STEP_BEGINS,))
         self._fenced_ms: float | None = None
 
@@ -84,6 +89,8 @@ class MoveFormatter:
         self.step = entry["step"]
         if kind == EntryKind.FENCE_RAISED:
             self._fenced_ms = entry["at_ms"]
+        if kind == EntryKind.PROMOTED and self._record:
+            self._record(entry["subject"])
         if kind in self._hidden:
             return None
         return escaped(f"{entry['at_ms'] / 1000:9.3f} s  {self.step:<10}  {self._describe_entry(entry)}")

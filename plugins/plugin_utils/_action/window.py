@@ -18,6 +18,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any, Callable
 
+from ansible import constants
 from ansible.plugins.action import ActionBase
 
 from ...module_utils._input import addresses
@@ -26,19 +27,44 @@ from ...module_utils._input.times import in_utc
 from .._common.display import quiet
 from .._common.files import replace_file
 from .._common.results import Result
+from .._guard.catalog import CHANGING
 from .._guard.resolver import resolver_of, secrets_of
 from .._guard.variables import Variables, evaluate
-from .._records.move import Move, read_move
-from .._records.parser import require_keys
-from .._roles import history_file
-from .._roles.commands import Invocation, failback, failback_answers, resume
+from .._records.health import Health
+from .._records.move import BEGUN, Move, completed, intent, read_move, read_moves
+from .._records.parser import parse, require_keys
+from .._roles import history_file, pending
+from .._roles.commands import Invocation, failback, failback_answers, resume, status
 from .._roles.history import Author, record, stop_keys
-from .._roles.window import OPTIONAL_KEYS, TOUCHED, judge, labelled, masked, read_window, verdict_lines
+from .._roles.window import (
+    OPTIONAL_KEYS,
+    Window,
+    as_unknown,
+    is_lossless,
+    judge,
+    labelled,
+    masked,
+    read_window,
+    run_keys,
+    verdict_lines,
+)
 from . import last_words
 from .invocation import InvocationReader, failback_options, render_or_warn
 from .terminal import Terminal
 
+Entries = Iterable[tuple[Move, Author, Mapping[str, str]]]
+"""For each line of the history: the switchover, its author, and the paths of its report."""
 _CUT_SHORT = "Ansible ended the run itself, as it does for an unreachable host, a rejected file, or Ctrl-C."
+_ONLY_MOVE_MASTERS = ("failover", "drain", "move_back", "drill", "rolling")
+"""The roles that change no server before they have recorded what they are about to do."""
+_IN_AWX = {"resume": "Fix the error, and run the same job again.", "check": "In AWX, launch Sentinel status."}
+_UNFINISHED = {
+    "resume": "Resume now, because a switchover that is half done can leave no master.",
+    "check": "If no node takes writes, repeat the run at once. That finishes the switchover, or undoes it.",
+    "recover": "Repeat the run now, because nodes may still be held or refuse writes.",
+    "drill": "The old master may still be stopped. If so, start it by hand.",
+}
+"""What to do if the run has no result for a master, by the role or else by the label of the next command."""
 
 
 class WindowAction(ActionBase):
@@ -54,6 +80,15 @@ class WindowAction(ActionBase):
     TRANSFERS_FILES = False
     _requires_connection = False
     variables: Mapping[str, Any]
+
+    @classmethod
+    def beside(cls, action: Any, variables: Mapping[str, Any], window: Result) -> WindowAction:
+        """Return a helper with which another ``action`` keeps the record of its role's ``window``."""
+        task = action._task.copy(exclude_tasks=True)
+        task.args = {"window": window}
+        helper = cls(task, action._connection, action._play_context, action._loader, action._templar, None)
+        helper.variables = variables
+        return helper
 
     def work(self) -> dict[str, Any]:
         """Perform the plugin's action and return the keys for the task's result. Subclasses must implement this."""
@@ -109,7 +144,7 @@ class WindowAction(ActionBase):
     def author(self) -> Author:
         """The role, deployment, user and AWX job to which the history attributes this run's switchovers."""
         deployment = "" if self.guard.get("run_once", True) else str(self.variables["inventory_hostname"])
-        user = self.awx_variable("user_name") or os.environ.get("USER") or ""
+        user = self.awx_variable("user_name") or os.environ.get("USER") or os.environ.get("LOGNAME") or ""
         return Author(str(self.description["role"]), deployment, str(user), self.awx_variable("job_id"))
 
     @property
@@ -170,44 +205,123 @@ class WindowAction(ActionBase):
         """What identifies the summary of this run, also from one play to the next."""
         return self.author.role, self.author.deployment
 
-    def leave_summary(self, description: Result) -> None:
-        """Prepare the summary, the failback and the command to resume, in case the run ends before it can show them."""
-        state = description.get("state") or {}
-        window = read_window({**description, "failure": "The run was cut short."})
-        verdict = judge(replace(window, is_open_ended=window.is_open_ended or bool(state.get("pending"))))
-        moves = () if window.is_one_way else verdict.moves_to_fail_back
-        back, again = self.failback(moves, has_one_master=False), self.command(resume)
-        facts = [
-            ("outcome", " at ".join(filter(None, ["stopped", ", ".join(state.get("in_hand") or ())]))),
-            ("failback", self.failback_line(moves, False, back)),
-            ("resume", again or "Fix the error, and run the same job again."),
-            ("note", (back or again) and self.withheld_note(bool(again))),
+    @functools.cached_property
+    def _is_whole_playbook(self) -> bool:
+        """Whether the operator has started the playbook of this role, so that the same command runs nothing else."""
+        is_own = CHANGING.get(self.value_of("redis_ha_playbook")) == self.author.role
+        is_typed = render_or_warn(lambda: self.invocation.has_one_deployment, False, self._display)
+        return is_own and is_typed and "__window_hook" not in self.variables
+
+    def note_moves(self, planned: Sequence[Result] = (), results: Sequence[Result] = (), promoted: str = "") -> None:
+        """Note the ``planned`` switchovers, or ``results``, for the summary and the history of a run that is cut short.
+
+        ``promoted`` is a node that the run's only switchover was seen to promote. After the first call, this evaluates
+        no variable, so the thread that prints the progress may call it.
+        """
+        name, now = str(self.options.get("master_name") or ""), in_utc(time.time())
+        versions = parse(Health, self.description.get("before")).snapshot.server_versions
+        intents = [
+            intent(it.name, it.old_master, now, it.planned_master, it.server_versions or versions)
+            for it in (read_move(row, name) for row in planned)
+            if it.old_master and it.outcome not in ("unchanged", "refused")
         ]
-        lines = [*verdict_lines(verdict), *(labelled(label, text) for label, text in facts if text)]
+        journal = self.history or str(Path(constants.DEFAULT_LOCAL_TMP, "redis_ha_moves"))
+        noted = pending.Pending(self.run_id, self.author, (), pending.this_process(), ())
+        noted = pending.load(journal).get(self.run_id, noted).with_results([*intents, *read_moves(results, name)])
+        moves = tuple(replace(it, new_master=promoted) for it in noted.moves) if promoted else noted.moves
+        noted = replace(noted, moves=moves, servers=tuple(sorted({*noted.servers, *self.servers(moves)})))
+        # A rolling maintenance tells of its failback itself.
+        if "__move_back_is_failback" not in self.variables:
+            self.leave_summary(self.description, noted.moves)
+        try:
+            pending.store(journal, noted)
+        except OSError as error:
+            if self.history:
+                self._display.warning(
+                    f"Cannot write to the folder of history_file ({error.strerror}). If this run is interrupted, the "
+                    "history may lack its switchovers."
+                )
+
+    def leave_summary(self, description: Result, noted: Sequence[Move] = ()) -> None:
+        """Prepare the last lines and the history of a run, in case it ends before it can write them.
+
+        ``noted`` has its switchovers, unless they are in the ``state`` of a rolling maintenance.
+        """
+        state, role = description.get("state") or {}, self.author.role
+        begun = [it for it in (*noted, *map(read_move, state.get("pending") or ())) if it.outcome == BEGUN]
+        known = [it for it in noted if it.outcome != BEGUN]
+        window = read_window({**description, "failure": "The run was cut short."})
+        is_vague = role not in _ONLY_MOVE_MASTERS
+        so_far = "The run may have changed some servers." if is_vague else "This run has moved no master."
+        so_far = f"{self.options['old']} is not replaced yet." if role == "replace_host" else so_far
+        window = replace(
+            window,
+            moves=(*known, *map(as_unknown, begun)),
+            is_open_ended=bool(begun),
+            summary=so_far if is_vague or not (noted or state) else "",
+        )
+        verdict = judge(window)
+        promoted = filter(None, (completed(it, it.new_master) for it in begun))
+        # A recovery has no failback, and a replacement may have detached the old nodes.
+        moves = [] if is_vague else [*verdict.moves_to_fail_back, *promoted]
+        back = self.failback(moves, has_one_master=role == "failover")
+        label, command = self._next_command(noted)
+        facts = [
+            ("outcome", " at ".join(filter(None, ["stopped", ", ".join(window.in_hand)]))),
+            ("failback", self.failback_line(moves, role == "failover", back)),
+            (label, command or _IN_AWX[label]),
+            ("note", begun and _UNFINISHED.get(role, _UNFINISHED[label])),
+            ("note", (back or command) and self.withheld_note(label == "resume")),
+        ]
+        lines = [*verdict_lines(verdict), *(labelled(name, str(text)) for name, text in facts if text)]
         self.terminal.show_at_exit(self.summary_key, lines)
-        if self.history and self.author.role == "rolling":
-            stop = stop_keys(state.get("in_hand") or (), "cut_short", _CUT_SHORT, again)
-            line = record(Move("", "stopped", verdict.outcome in TOUCHED), self.author, {}, "")
-            last_words.leave_record(self.summary_key, history_file.full_path(self.history), {**line, **stop})
+        if self.history:
+            has_changed = bool(window.visits or window.in_hand) or any(it.changed for it in verdict.own)
+            keys = {
+                **stop_keys(window.in_hand, "cut_short", _CUT_SHORT, command if label == "resume" else ""),
+                "changed": has_changed or (None if begun or is_vague else False),
+                "lossless": is_lossless(verdict),
+            }
+            # The next run finds out how the other switchovers have ended. Their ids keep these from being added again.
+            entries: Entries = [(move, self.author, {}) for move in (*known, Move("", "stopped"))]
+            records = self._records(entries, {**self.run_keys(window, state), **keys}, now="")
+            last_words.leave_records(self.summary_key, history_file.full_path(self.history), records)
+
+    def _next_command(self, noted: Sequence[Move]) -> tuple[str, str]:
+        """Return the label and the command to run after a run that was cut short. In AWX there is no command."""
+        role = self.author.role
+        if role in ("rolling", "replace_host"):
+            return "resume", self.command(resume)
+        # A drill would stop another master, and a fleet or the user's own play may repeat what is done.
+        if role == "drill" or not self._is_whole_playbook:
+            return "check", self.command(status)
+        is_idempotent = role != "failover" or self.options.get("target") or self.options.get("avoid")
+        avoid = "" if is_idempotent else "".join(move.old_master for move in noted)
+        return "resume", self.command(lambda run: resume(run, avoid=avoid))
+
+    def run_keys(self, window: Window, state: Result) -> dict[str, Any]:
+        """Return the further keys of the history's entry for the whole run. A rolling maintenance has a ``state``."""
+        found = state.get("masters") or (self.description.get("topology") or {}).get("masters") or ()
+        names = [self.options.get("master_name") or "", *(self.options.get("master_names") or ()), *found]
+        return {**run_keys(window, names), "started_at": in_utc(self.guard.get("began_s") or time.time())}
 
     def command(self, build: Callable[[Invocation], str]) -> str:
         """Call ``build`` to make a shell command for the operator to paste. If that fails, warn and return ""."""
         return render_or_warn(lambda: build(self.invocation), "", self._display)
 
-    def add_to_history(
-        self, entries: Iterable[tuple[Move, Author, Mapping[str, str]]], stop: Result | None = None
-    ) -> str:
-        """Append switchovers to the history file. Return an error message, or an empty string on success.
-
-        Each entry has the switchover, its author, and the paths of its report. The entry of the whole run, which names
-        no master, also gets the keys in ``stop``.
-        """
-        now = in_utc(time.time())
-        records = [
+    def _records(self, entries: Entries, of_the_run: Result, now: str) -> list[dict[str, Any]]:
+        return [
             record(replace(move, way_back=self.failback([move], has_one_master=True)), author, files, now)
-            | dict(stop if stop and not move.name else {})
+            | dict({} if move.name else of_the_run)
             for move, author, files in entries
         ]
+
+    def add_to_history(self, entries: Entries, of_the_run: Result | None = None) -> str:
+        """Append switchovers to the history file. Return an error message, or an empty string on success.
+
+        The entry of the whole run, which names no master, also gets the keys in ``of_the_run``.
+        """
+        records = self._records(entries, of_the_run or {}, in_utc(time.time()))
         try:
             history_file.append(self.history, records)
         except OSError as error:

@@ -57,6 +57,9 @@ Otherwise the play would continue with a master that is still on the host to be 
 """
 _WARNING = _Roles(("failover", "move_back"), ("cordon", "forget"))
 
+RUN_FILE = "redis_ha_run.yml"
+"""The task file in which a role does its work."""
+
 
 def with_earlier_results(task_vars: dict[str, Any], role: str) -> dict[str, Any]:
     """Return ``task_vars`` with the result variables of the role's previous run restored, where they were overwritten.
@@ -109,7 +112,7 @@ class Entry:
         member |= {"nameless": nameless} if nameless else {}
         if self.joined:
             remember(self._variables, play_of(self._task))
-        return {**self._next_tasks("redis_ha_run.yml"), **member, "run_once": admitted.run_once, "is_once": is_once}
+        return {**self._next_tasks(RUN_FILE), **member, "run_once": admitted.run_once, "is_once": is_once}
 
     def _missing_master_name(self, resolver: Resolver, admitted: Admitted) -> str:
         """Return an error message if the role requires a master name and this host has none; otherwise ""."""

@@ -272,21 +272,20 @@ def failback_answers(moves: Sequence[Move], run: Invocation, has_one_master: boo
     return f"In AWX, {first}launch {of_one_master if has_one_master else of_many} with {words}{limit}"
 
 
-def resume(run: Invocation, deadlines: Collection[str] = (), expected_master: str = "") -> str:
+def resume(run: Invocation, deadlines: Collection[str] = (), **guards: str) -> str:
     """Return the command that repeats a run; empty if it was not started from a shell.
 
     Args:
         run: How the run was started.
         deadlines: The names of deadline variables, such as ``not_after``, to clear because their time has passed.
-        expected_master: The master's address before the run. If given, the command cannot move the master a second
-            time.
+        guards: Options that keep the command from moving the master a second time. Empty ones are left out.
     """
     if not run.playbooks:
         return ""
     variables = {name: value for name, value in run.inline.items() if name not in deadlines}
     variables.update({name: "" for name in deadlines if name in run.in_files})
     first, *further = run.playbooks
-    variables.update({"expected_master": expected_master} if expected_master else {})
+    variables.update({name: value for name, value in guards.items() if value})
     if run.has_one_deployment and "sentinels" in run.inherited:
         given = sorted({"sentinels", "redis_ha_sentinels"} & {*run.in_files, *run.inline})
         variables.update(dict.fromkeys(given or ["sentinels"], run.inherited["sentinels"]))
@@ -295,6 +294,11 @@ def resume(run: Invocation, deadlines: Collection[str] = (), expected_master: st
         {**variables, **_extra_var_requiring_omitted_secrets(run)},
         [*further, *run.arguments, *run.scope, *_limit_arguments(run.limit)],
     )
+
+
+def status(run: Invocation) -> str:
+    """Return the command that shows the deployment of a run; empty if that was not started from a shell."""
+    return _render_playbook_command("status", {}, run) if run.playbooks else ""
 
 
 def _render_playbook_command(playbook: str, options: Mapping[str, Any], run: Invocation) -> str:

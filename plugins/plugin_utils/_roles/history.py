@@ -74,6 +74,12 @@ def stop_keys(hosts: Sequence[str], stage: str, cause: str, resume: str) -> dict
     return {"stopped_at": list(hosts), "stage": stage or None, "cause": cause, "resume": resume or None}
 
 
+def _concerns(line: Mapping[str, Any], master_name: str) -> bool:
+    """Return whether a record is about this master. So may be that of a whole run which has not learnt its masters."""
+    names = [str(line["master_name"])] if line.get("master_name") else line.get("master_names")
+    return not (master_name and names and isinstance(names, list)) or master_name in names
+
+
 def read_history(text: str) -> History:
     """Parse a history file. Damaged lines and unsupported formats are reported in the result, not raised."""
     found = History()
@@ -123,7 +129,7 @@ def table(text: str, master_name: str = "", is_whole: bool = True) -> list[str]:
 
     Args:
         text: One JSON object per line.
-        master_name: Show the moves of this master only; if empty, those of all masters.
+        master_name: Show the moves and maintenances of this master only; if empty, those of all masters.
         is_whole: Whether to show every move, and not only the newest.
 
     Raises:
@@ -134,5 +140,5 @@ def table(text: str, master_name: str = "", is_whole: bool = True) -> list[str]:
         raise ValueError(f"{found.refusals[0]}.")
     if found.damage and not found.moves:
         raise ValueError("no line is the record of a switchover. A history has one JSON object on each line.")
-    moves = [move for move in reversed(found.moves) if master_name in ("", str(move.get("master_name")))]
+    moves = [move for move in reversed(found.moves) if _concerns(move, master_name)]
     return history_lines(moves, found.damage, is_whole)

@@ -9,7 +9,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
@@ -219,8 +219,7 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
     """Derive the overall outcome and headline of a role's run. ``earlier`` has the moves of interrupted runs."""
     own = [*window.recorded, *concerned(window.moves)]
     moves = (*earlier, *own)
-    harms = [lost_masters(_nodes_in_visits(window, "lost_masters")), _second_masters(window)]
-    harms.append(servers.restarted_masters(_nodes_in_visits(window, "restarted_masters")))
+    harms = _harms(window)
     # The maintenance of a host that has failed may have cost writes, of which no switchover knows.
     is_open_ended = window.is_open_ended or any(harms) or bool(window.failure and _hosts(window))
     versions = {**window.packages, **window.installed}
@@ -243,6 +242,12 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
         *(f"Note: {note.removesuffix('.')}." for note in window.notes),
     )
     return Verdict(window, _outcome(own, window), tuple(filter(None, sentences)), tuple(earlier), tuple(own))
+
+
+def _harms(window: Window) -> list[str]:
+    """Say how a rolling maintenance may have cost writes outside its switchovers."""
+    restarted = servers.restarted_masters(_nodes_in_visits(window, "restarted_masters"))
+    return [lost_masters(_nodes_in_visits(window, "lost_masters")), _second_masters(window), restarted]
 
 
 def _outcome(moves: Sequence[Move], window: Window) -> str:
@@ -332,7 +337,31 @@ def history_of(verdict: Verdict, has_one_master: bool) -> list[Move]:
     own = list(window.moves) if has_one_master else concerned(window.moves)
     changed = verdict.outcome in TOUCHED if window.changed is None else window.changed
     is_whole = own and not (window.summary or window.hosts)
-    return [*own, *([] if is_whole else [Move("", verdict.outcome, changed)])]
+    return [*own, *([] if is_whole else [Move("", verdict.outcome, changed, lossless=is_lossless(verdict))])]
+
+
+def is_lossless(verdict: Verdict) -> bool | None:
+    """Return true if every switchover and the watcher vouch for a run, and false if it may have lost writes."""
+    window = verdict.window
+    if any(_harms(window)) or any(move.may_have_lost for move in verdict.own):
+        return False
+    has_proof = (window.visits or verdict.own) and not (window.has_unsure_roles or window.is_open_ended)
+    return True if has_proof and verdict.outcome == "done" else None
+
+
+def run_keys(window: Window, master_names: Iterable[str]) -> dict[str, Any]:
+    """Return the further keys of the history's entry for a whole run: its masters, and what it did on the hosts."""
+    names = [*master_names, *(move.name for move in (*window.recorded, *window.moves))]
+    versions = {it.address: {"before": it.old_version or None, "after": it.version or None} for it in window.servers}
+    of_hosts = {"hosts": list(window.done), "versions": versions, "packages": dict(window.installed)}
+    return {"master_names": list(dict.fromkeys(filter(None, names))), **(of_hosts if window.maintenance else {})}
+
+
+def as_unknown(begun: Move) -> Move:
+    """Return what a run that is cut short can say of a switchover that has no result."""
+    seen = f"{begun.new_master} has been promoted since, but the rest of the switchover was not seen"
+    known = f"The master was {begun.old_master}. {seen if begun.new_master else 'It may have moved since'}."
+    return Move(begun.name, "unknown", changed=bool(begun.new_master), msg=known)
 
 
 def verdict_lines(verdict: Verdict, with_masters: bool = True) -> list[str]:

@@ -11,11 +11,14 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ...module_utils._model.abridged import abridged
 from .._common.results import Result
 from .._common.text import escaped
 from .table import NO_VALUE, table
 
-HEADER = ("ENDED", "MASTER", "OUTCOME", "FROM", "TO", "WRITE PAUSE", "LOST NOTHING", "BY", "ROLE", "DEPLOYMENT")
+HEADER = ("ENDED", "MASTER", "OUTCOME", "FROM", "TO", "WRITE PAUSE", "LOST NOTHING", "BY")
+OPTIONAL = ("ROLE", "DEPLOYMENT", "HOSTS DONE", "STOPPED AT")
+"""The columns that are shown only if some row has a value."""
 
 MAX_WARNINGS = 10
 MAX_ROWS = 80
@@ -26,7 +29,7 @@ def history_lines(moves: Sequence[Result], damage: Sequence[str], is_whole: bool
 
     Only the newest moves are shown unless ``is_whole`` is set.
     """
-    header, *rows = _without_empty_ends([HEADER, *map(_row, moves if is_whole else moves[:MAX_ROWS])])
+    header, *rows = _without_empty_columns([(*HEADER, *OPTIONAL), *map(_row, moves if is_whole else moves[:MAX_ROWS])])
     lines = table(header, rows, indent="") if rows else ["No switchover was recorded."]
     if len(rows) < len(moves):
         lines.append(
@@ -36,14 +39,9 @@ def history_lines(moves: Sequence[Result], damage: Sequence[str], is_whole: bool
     return lines + _warnings(damage)
 
 
-def _without_empty_ends(rows: list[tuple[str, ...]]) -> list[tuple[str, ...]]:
-    """Drop the trailing ROLE and DEPLOYMENT columns if they are empty in every row.
-
-    Earlier releases recorded no role, and only fleet runs record a deployment.
-    """
-    while len(rows[0]) > HEADER.index("ROLE") and all(row[-1] == NO_VALUE for row in rows[1:]):
-        rows = [row[:-1] for row in rows]
-    return rows
+def _without_empty_columns(rows: list[tuple[str, ...]]) -> list[tuple[str, ...]]:
+    columns = zip(*rows)
+    return list(zip(*(it for it in columns if it[0] in HEADER or set(it[1:]) - {NO_VALUE})))
 
 
 def _warnings(damage: Sequence[str]) -> list[str]:
@@ -55,9 +53,17 @@ def _warnings(damage: Sequence[str]) -> list[str]:
 def _row(move: Mapping[str, Any]) -> tuple[str, ...]:
     gap_ms, lossless = move.get("write_gap_ms"), move.get("lossless")
     cells = (
-        *(move.get(key) for key in ("ended_at", "master_name", "outcome", "old_master", "new_master")),
+        move.get("ended_at"),
+        move.get("master_name") or _names(move.get("master_names")),
+        *(move.get(key) for key in ("outcome", "old_master", "new_master")),
         f"{gap_ms:g} ms" if isinstance(gap_ms, (int, float)) else gap_ms,
         ("yes" if lossless else "NO PROOF") if isinstance(lossless, bool) else lossless,
         *(move.get(key) for key in ("by", "role", "deployment")),
+        _names(move.get("hosts")),
+        ": ".join(str(it) for it in (_names(move.get("stopped_at")), move.get("stage")) if it),
     )
     return tuple(NO_VALUE if cell in (None, "") else escaped(str(cell)) for cell in cells)
+
+
+def _names(value: object) -> str:
+    return abridged([str(it) for it in value]) if isinstance(value, list) else ""

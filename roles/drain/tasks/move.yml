@@ -6,7 +6,6 @@
   redis_ha.sentinel.record_moves:
     window: "{{ __drain_run }}"
     planned: "{{ drain_plan.masters }}"
-  when: __drain_options.history_file | length > 0
 
 - name: Move the masters
   ansible.builtin.import_tasks: module.yml
@@ -17,12 +16,6 @@
   redis_ha.sentinel.keep:
     value: "{{ __drain_module | combine({'not_asked_for': __drain_flow.summary.not_asked_for}) }}"
   register: drain_result
-
-- name: Record the results
-  redis_ha.sentinel.record_moves:
-    window: "{{ __drain_run }}"
-    results: ["{{ drain_result }}"]
-  when: __drain_options.history_file | length > 0
 
 - name: Verify that the hosts have no master
   ansible.builtin.import_tasks: module.yml

@@ -6,7 +6,6 @@
   redis_ha.sentinel.record_moves:
     window: "{{ __drill_run | combine({'before': precheck_result}) }}"
     planned: [{old_master: "{{ precheck_result.snapshot.master }}"}]
-  when: __drill_options.history_file | length > 0
 
 - name: Stop the master, and watch the failover
   # The master must be started again even if a host is lost.

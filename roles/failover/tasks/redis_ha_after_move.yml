@@ -2,12 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Record the result of the move
-  redis_ha.sentinel.record_moves:
-    window: "{{ __failover_run }}"
-    results: ["{{ __failover_move }}"]
-  when: __failover_keeps_history
-
 - name: Wait for the replicas
   ansible.builtin.include_tasks: redis_ha_wait_for_replicas.yml
   when: __failover_next.wait_for_replicas

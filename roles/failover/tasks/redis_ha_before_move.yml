@@ -35,10 +35,3 @@
     - __failover_options.confirm or __failover_options.before_tasks | length > 0
     # A dry run goes there only to be refused as the real run would be.
     - not __failover_guard.check_mode or __failover_before_fault | length > 0
-
-- name: Record the planned moves
-  redis_ha.sentinel.record_moves:
-    window: "{{ __failover_run | combine({'before': __failover_before}) }}"
-    planned:
-      - old_master: "{{ __failover_before.snapshot.master | default('') }}"
-  when: __failover_keeps_history

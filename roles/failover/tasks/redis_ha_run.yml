@@ -36,18 +36,16 @@
         __precheck_defer_remedy: true
       when: __failover_options.precheck
 
-    - name: Confirm, run the first hook, and record the planned moves
+    - name: Confirm, and run the first hook
       ansible.builtin.include_tasks: redis_ha_before_move.yml
-      when: >-
-        __failover_options.confirm or __failover_hooks.files.values() is any or __failover_options.history_file | length > 0
-        or not __failover_options.precheck
+      when: __failover_options.confirm or __failover_hooks.files.values() is any or not __failover_options.precheck
 
     - name: Move the master
       ansible.builtin.import_tasks: redis_ha_move.yml
 
-    - name: Record the move, and wait for late replicas
+    - name: Wait for late replicas
       ansible.builtin.include_tasks: redis_ha_after_move.yml
-      when: __failover_options.history_file | length > 0 or __failover_guard.postcheck.marker or __failover_next.is_unfinished
+      when: __failover_guard.postcheck.marker or __failover_next.is_unfinished
 
     - name: Run the post-check
       ansible.builtin.import_role:

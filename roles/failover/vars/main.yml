@@ -11,7 +11,6 @@ __failover_before_fault: "{{ __failover_hooks.missing.before_tasks or __failover
 __failover_runs_a_last_hook: "{{ not __failover_guard.check_mode and __failover_later_hooks | length > 0 }}"
 __failover_last_hook: "{{ 'failure_tasks' if __window_end.result.failure else 'after_tasks' }}"
 __failover_exports_plan: "{{ __failover_guard.approval.is_per_host and __window_end.plan | length > 0 }}"
-__failover_keeps_history: "{{ not __failover_guard.check_mode and __failover_options.history_file | length > 0 }}"
 
 # The deployment before the move.
 __failover_before: "{{ precheck_result if __failover_options.precheck else __failover_snapshot_before }}"
@@ -53,3 +52,4 @@ __failover_run:
   guard: "{{ __failover_guard }}"
   task_files: "{{ __failover_hooks.files }}"
   hook_warnings: "{{ __failover_hooks.warnings }}"
+  before: "{{ __failover_before }}"

@@ -39,7 +39,6 @@
       redis_ha.sentinel.record_moves:
         window: "{{ __move_back_run }}"
         planned: "{{ __move_back_way.planned }}"
-      when: __move_back_options.history_file | length > 0
 
     - name: Move the masters
       redis_ha.sentinel.drain:

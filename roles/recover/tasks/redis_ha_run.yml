@@ -83,9 +83,7 @@
           redis_ha.sentinel.record_moves:
             window: "{{ __recover_run }}"
             planned: "{{ __recover_course.planned }}"
-          when:
-            - __recover_options.history_file | length > 0
-            - __recover_course.planned | length > 0
+          when: __recover_course.planned | length > 0
 
         - name: Recover the masters
           redis_ha.sentinel.recover:

@@ -51,7 +51,6 @@
       redis_ha.sentinel.record_moves:
         window: "{{ __replace_host_run }}"
         planned: "{{ __replace_host_outcome.planned }}"
-      when: __replace_host_options.history_file | length > 0
 
     - name: Drain the old host
       redis_ha.sentinel.drain:
@@ -63,28 +62,12 @@
         __redis_ha_move_options: "{{ __replace_host_guard.move }}"
       register: __replace_host_drained
 
-    - name: Record the results
-      redis_ha.sentinel.record_moves:
-        window: "{{ __replace_host_run }}"
-        results: "{{ __replace_host_outcome.window.results }}"
-      when: __replace_host_options.history_file | length > 0
-
     - name: Detach the old nodes
       redis_ha.sentinel.replica:
         address: "{{ __replace_host_options.old }}"
         state: absent
         rewrite_config: "{{ __replace_host_options.rewrite_config }}"
       register: __replace_host_detached
-
-- name: Note how to resume if the old host is lost
-  redis_ha.sentinel.record_moves:
-    window: "{{ __replace_host_run | combine(__replace_host_outcome.window, __replace_host_so_far) }}"
-    results: "{{ __replace_host_outcome.window.results }}"
-  vars:
-    __replace_host_so_far: {summary: "{{ __replace_host_options.old }} is not replaced yet.", can_resume: true}
-  when:
-    - replace_host_plan.sentinel_runs
-    - __replace_host_options.stop_sentinel_tasks | length > 0
 
 - name: Stop the old Sentinel
   ansible.builtin.include_tasks: ../../window/tasks/redis_ha_hook.yml

@@ -120,7 +120,7 @@ def test_rerun_records_killed_switchover_in_history_and_prints_working_failback(
         write(workspace, files)
         succeed(workspace, "ansible-vault encrypt --vault-password-file vault-password inventory/group_vars/all.yml")
         command = "ansible-playbook redis_ha.sentinel.failover -i inventory --vault-password-file vault-password -e @window.yml -e history_file=moves.jsonl"
-        kill(workspace, command, "Record the result of the move")
+        kill(workspace, command, "Wait for late replicas")
         new = deployment.master(name)
         assert new is not old
 

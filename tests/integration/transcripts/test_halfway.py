@@ -5,15 +5,13 @@
 
 from __future__ import annotations
 
-import contextlib
 import json
 import re
 import shlex
 
 import pytest
-import redis
 
-from lab.background import BackgroundThread
+from lab.clients.pinned import PinnedWriter
 from lab.runners import ctrl_c
 from lab.runners.playbooks import Workspace
 from lab.transcripts import sites
@@ -92,20 +90,6 @@ def test_rolling_maintenance_that_is_cut_short_shows_commands_that_work(site):
     assert (status, "Every host is done: redis-1.\n1 move." in done, CUT_SHORT in done) == (0, True, False), done
     status, back = site.type(f"{LOGIN} {printed('failback', lost)}")
     assert (status, site.deployment.master()) == (0, old), back
-
-
-class PinnedWriter(BackgroundThread):
-    """Writes to one node, whatever its role."""
-
-    def __init__(self, node):
-        super().__init__()
-        self._node = node
-
-    def work(self):
-        with self._node.client() as client:
-            while not self.over.wait(0.05):
-                with contextlib.suppress(redis.RedisError):
-                    client.incr("pinned")
 
 
 def test_ctrl_c_just_after_a_switchover_was_shown_keeps_its_result(site):

@@ -18,6 +18,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from ansible_collections.redis_ha.sentinel.plugins.action.close_window import ActionModule as CloseWindow
 from ansible_collections.redis_ha.sentinel.plugins.action.record_moves import ActionModule as RecordMoves
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action import last_words
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.invocation import RUNNER
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.report import MAX_ARTIFACT_BYTES
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.delegates import note_failure
@@ -203,6 +204,111 @@ def test_history_line_of_a_stopped_run_says_where_and_why_and_how_to_resume():
     assert run["resume"].startswith("ansible-playbook redis_ha.sentinel.drain")
 
 
+NIGHT = {
+    "maintenance": "upgrade",
+    "hosts": ["a"],
+    "done": ["a"],
+    "masters": {"shop": A, "cart": B},
+    "moves": [moved(id="1")],
+    "visits": [{"hosts": ["a"], "outcome": "done"}],
+    "servers": [{"address": A, "host": "a", "old_version": "7.0.1", "version": "7.0.2", "restarted": True}],
+    "installed": {"a": {"redis": "7.0.2-1"}},
+}
+
+
+def last_line():
+    return json.loads(Path("moves.jsonl").read_text().splitlines()[-1])
+
+
+def test_history_line_of_a_green_night_has_its_hosts_versions_start_and_user(monkeypatch):
+    monkeypatch.delenv("USER", raising=False)
+    monkeypatch.setenv("LOGNAME", "cron")
+    act(CloseWindow, "rolling", {"state": NIGHT})
+    assert {
+        "master_names": ["shop", "cart"],
+        "hosts": ["a"],
+        "versions": {A: {"before": "7.0.1", "after": "7.0.2"}},
+        "packages": {"a": {"redis": "7.0.2-1"}},
+        "started_at": "1970-01-01T00:00:01Z",
+        "by": "cron",
+    }.items() <= last_line().items()
+
+
+@pytest.mark.parametrize(
+    ("other", "failure", "lossless"),
+    [
+        ({}, "", True),
+        ({"moves": []}, "", True),
+        ({"moves": [], "visits": []}, "", None),
+        ({}, "no", None),
+        ({"has_unsure_roles": True}, "", None),
+        ({"moves": [moved(id="1", lossless=None)]}, "", False),
+        *(
+            ({"visits": [{"hosts": ["a"], "outcome": "done", doubt: [A]}]}, "", False)
+            for doubt in ("unwatched", "second_masters", "lost_masters", "restarted_masters")
+        ),
+    ],
+)
+def test_a_night_is_lossless_only_if_every_switchover_and_the_watcher_vouch_for_it(other, failure, lossless):
+    act(CloseWindow, "rolling", {"state": {**NIGHT, **other}, "failure": failure})
+    assert (last_line()["master_name"], last_line()["lossless"]) == (None, lossless)
+
+
+PLANNED = {"planned": [{"name": "shop", "old_master": A}]}
+CLEAN = "This run has moved no master."
+UNSEEN = "shop  UNKNOWN  The master was a:1. It may have moved since."
+
+
+@pytest.mark.parametrize(
+    ("role", "playbook", "noted", "said", "command", "changed"),
+    [
+        (
+            "failover",
+            "failover",
+            {},
+            CLEAN,
+            "resume    ansible-playbook redis_ha.sentinel.failover -e sentinels=s:26379",
+            False,
+        ),
+        ("failover", "failover", PLANNED, UNSEEN, "-e avoid=a:1 -e sentinels=s:26379", None),
+        (
+            "failover",
+            "fleet",
+            PLANNED,
+            UNSEEN,
+            "check     ansible-playbook redis_ha.sentinel.status -e sentinels=s:26379",
+            None,
+        ),
+        (
+            "drain",
+            "drain",
+            {"results": [moved()]},
+            "No acknowledged write was lost.",
+            "failback  ansible-playbook",
+            True,
+        ),
+        ("drill", "drill", PLANNED, "The old master may still be stopped.", "check     ansible-playbook", None),
+        ("recover", "recover", PLANNED, "nodes may still be held", "resume    ansible-playbook", None),
+        ("cordon", "cordon", {}, "The run may have changed some servers.", "resume    ansible-playbook", None),
+    ],
+)
+def test_run_that_is_cut_short_says_only_what_it_has_seen(role, playbook, noted, said, command, changed, capsys):
+    context.CLIARGS["args"] = (f"redis_ha.sentinel.{playbook}",)
+    act(RecordMoves, role, variables={"redis_ha_playbook": playbook}, **noted)
+    last_words._print_what_is_left()
+    shown = capsys.readouterr().out
+    assert (said in shown, command in shown, "failback" in shown) == (True, True, bool(changed)), shown
+    assert (last_line()["stage"], last_line()["changed"], bool(last_line()["ended_at"])) == ("cut_short", changed, True)
+    assert len(history()) == 1 + bool(changed)
+
+
+def test_run_that_reaches_its_end_leaves_nothing_to_print_or_record_at_the_exit(capsys):
+    act(RecordMoves, **PLANNED)
+    drain(moved())
+    last_words._print_what_is_left()
+    assert (capsys.readouterr().out, len(history())) == ("", 1)
+
+
 def test_failback_command_keeps_connection_arguments_and_reverses_target():
     Path("hosts").touch()
     Path("pw").touch()
@@ -365,7 +471,7 @@ NEW_MASTERS = pytest.mark.parametrize(
 @NEW_MASTERS
 @pytest.mark.parametrize("role", ["drain", "move_back", "replace_host"])
 def test_an_interrupted_run_offers_no_failback_to_an_older_version(role, program, is_offered):
-    act(RecordMoves, role, planned=planned_by(role, {A: "redis 7.0.1", B: program}))
+    act(RecordMoves, role, options={"old": "a"}, planned=planned_by(role, {A: "redis 7.0.1", B: program}))
     ended = drain(moved(old=B, outcome="unchanged", changed=False), run=2)
     assert history()[0] == ("shop", "switched", B, False)
     assert offers(ended) == (is_offered, is_offered)

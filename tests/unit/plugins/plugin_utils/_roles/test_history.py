@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -68,6 +69,25 @@ def test_history_table_lists_newest_first_with_dash_for_missing_values() -> None
     ]
     assert [line.split()[1] for line in table(json.dumps(MOVE) + "\n" + json.dumps(refused), "orders")[1:]] == [
         "orders"
+    ]
+
+
+def test_history_of_one_master_shows_its_maintenances_and_the_runs_that_have_not_learnt_their_masters() -> None:
+    run = {"master_name": None, "role": "rolling"}
+    lines = [
+        MOVE,
+        {**run, "outcome": "done", "master_names": ["carts", "orders"], "hosts": ["a", "b"]},
+        {**run, "outcome": "done", "master_names": ["carts"]},
+        {**run, "outcome": "refused", "master_names": [], "stage": "plan"},
+        {**run, "outcome": "stopped", "stopped_at": ["b"], "stage": "wait"},
+    ]
+    header, *rows = (re.split("  +", it) for it in table("\n".join(map(json.dumps, lines)), "orders"))
+    assert header[-3:] == ["ROLE", "HOSTS DONE", "STOPPED AT"]
+    assert [(*row[1:3], *row[-2:]) for row in rows] == [
+        ("-", "stopped", "-", "b: wait"),
+        ("-", "refused", "-", "plan"),
+        ("carts, orders", "done", "a, b", "-"),
+        ("orders", "switched", "-", "-"),
     ]
 
 
