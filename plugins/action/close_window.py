@@ -363,7 +363,8 @@ class ActionModule(WindowAction):
     def _artifact(self, verdict: Verdict, files: Mapping[str, str]) -> dict[str, Any] | None:
         own = self.description.get("artifact")
         if own is None and self._has_one_master:
-            own = history.summary(verdict.window.moves[-1], files)
+            move = verdict.window.moves[-1]
+            own = {**history.summary(move, files), "way_back_options": dict(move.way_back_options) or None}
         ending: dict[str, Any] = {"way_back": verdict.failback or None, "report_files": dict(files)}
         if not isinstance(own, Mapping):
             return None

@@ -22,9 +22,7 @@ from ..plugin_utils._terminal.status import status_lines
 def _workflow_lines(masters: Mapping[str, Any]) -> list[str]:
     """Return a line for each master with an outage, saying what to launch in AWX instead of the shell command."""
     advice = {
-        name: workflow_advice(
-            list(dict.fromkeys(line for check in row["findings"] for line in check.get("remedy_commands", ())))
-        )
+        name: workflow_advice([it for check in row["findings"] for it in check.get("recovery_answers", ())])
         for name, row in masters.items()
     }
     return [f"{name}: {text}" for name, text in advice.items() if text]

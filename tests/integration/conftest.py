@@ -84,7 +84,7 @@ WITHOUT_PLAYBOOKS = tuple(HERE + beginning for beginning in ("bench/", "lab/", "
 """Tests that call modules or servers directly, unless they take the fixture `workspace`. All others count as playbook tests."""
 ALWAYS_IN_CI = tuple(HERE + beginning for beginning in ("hosts/", "roles/test_rolling", "transcripts/"))
 """Tests that break most often. They need no marker, so that a new one cannot be forgotten."""
-TOO_SLOW_FOR_CI = tuple(
+_SLOW_ON_HOSTS = tuple(
     f"{HERE}hosts/test_{name}.py"
     for name in (
         "addresses",
@@ -106,7 +106,8 @@ TOO_SLOW_FOR_CI = tuple(
         "unsaved",
         "why",
     )
-) + (f"{HERE}transcripts/test_endings.py",)
+)
+TOO_SLOW_FOR_CI = (*_SLOW_ON_HOSTS, f"{HERE}transcripts/test_endings.py")
 """The exceptions: of these files, CI runs only the marked tests. The rest takes over half an hour on two cores."""
 
 

@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from .._model.address import Address
+from .._model.command_line import with_commands
 from .._model.outcome import Outcome
 from .._model.role_changes import would_save
 from .._model.text_enum import text_or_none
@@ -62,7 +63,7 @@ class Ended:
 
     def as_result(self) -> dict[str, Any]:
         """Return the progress entry that reports this switchover while the drain is still running."""
-        master = _master_result(self.row, self.result, check_mode=False)
+        master = with_commands(_master_result(self.row, self.result, check_mode=False))
         return {"at_ms": round(self.at_ms, 1), "count": self.count, "of": self.of, "master": master}
 
 

@@ -15,8 +15,10 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, Callable, Protocol
 
+from ...module_utils._model.command_line import COMMANDS
 from ...module_utils._model.entry_kinds import ENTRY_KINDS, WHO_MODULE, EntryKind
 from ...module_utils._model.steps import REPORTED_WAIT, STEPS
+from .._common.results import options_of_failback
 from .._common.text import escaped
 from .._records.move import read_move
 from .._terminal.moves import master_lines
@@ -120,7 +122,8 @@ class DrainFormatter:
     def line(self, entry: Mapping[str, Any]) -> str:
         """Format the progress line for one finished switchover. Any remedy is printed at the end of the drain."""
         if self._record:
-            self._record(entry["master"])
+            back = [options_of_failback(it) for it in entry["master"].get(COMMANDS, ()) if it.get("is_failback")]
+            self._record({**entry["master"], "way_back_options": back[0]} if back else entry["master"])
         self.step = f"{entry['count']} of {entry['of']}"
         return escaped(
             f"{entry['at_ms'] / 1000:9.3f} s  {self.step:<10}  {master_lines(read_move(entry['master']))[0]}"

@@ -90,6 +90,14 @@ def waive(health: Result, waivers: Any) -> dict[str, Any]:
     return {**health, "checks": checks}
 
 
-def waived_comparisons(way_back: object) -> list[str]:
-    """Return the ``takeover_*`` checks that a failback command waives."""
-    return re.findall(rf"\b(?:{'|'.join(TAKEOVER)})\b", str(way_back))
+def options_of_failback(command: Result) -> dict[str, Any]:
+    """Return what the controller's own failback must take over from the one that a module has given as ``command``."""
+    given = command["options"]
+    waivers = [name for name in listed(given.get("waivers")) if name in TAKEOVER]
+    return {"waivers": waivers, "rewrite_config": given.get("rewrite_config") != "false"}
+
+
+def stored_options_of_failback(way_back: object) -> dict[str, Any]:
+    """Read those options from the printed failback, which is all that releases up to 3.0.0 have stored."""
+    waivers = re.findall(rf"\b(?:{'|'.join(TAKEOVER)})\b", str(way_back))
+    return {"waivers": waivers, "rewrite_config": not re.search(r"rewrite_config\W+false", str(way_back))}

@@ -14,7 +14,7 @@ from typing import Any
 
 from ...module_utils._input.lists import trimmed
 from ...module_utils._input.secrets import shown
-from .._common.results import waived_comparisons
+from .._common.results import stored_options_of_failback
 from .._common.text import listed
 from .._common.variables import REQUIRED_VARIABLES, with_names
 from . import catalog
@@ -155,7 +155,8 @@ def _select_masters(resolver: Resolver, role: str, roles: RoleOptions) -> None:
     if role == "move_back" and not (roles["options"]["targets"] or roles["options"]["state_file"]):
         roles["options"]["targets"] = _origin_of_earlier_failover(resolver.variables)
         if roles["options"]["targets"]:
-            carried = waived_comparisons(resolver.variables.value("redis_ha_failover").get("way_back"))
+            job = resolver.variables.value("redis_ha_failover")
+            carried = (job.get("way_back_options") or stored_options_of_failback(job.get("way_back")))["waivers"]
             roles["options"]["waivers"] = [*roles["options"]["waivers"], *carried]
     if role in ("cordon", "forget") and not resolver.find(f"{role}_master_name").value:
         roles["options"]["master_name"] = _explicit_master(resolver).value

@@ -9,13 +9,13 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import hashlib
-import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, fields, replace
 from typing import Any
 
 from ...module_utils._model.wording import without_servers
-from .._common.results import Result, waived_comparisons
+from .._common.results import Result, stored_options_of_failback
+from .._common.text import listed
 from .parser import HostPort, parse
 from .versions import is_known_as_older
 
@@ -38,7 +38,7 @@ class Move:
         interrupted: Whether the run that moved the master left no result, so that a later run has found the move.
         server_versions: Address -> product and version of the node. Stored only for a move that no module has judged.
         is_one_way: Whether the interrupted run would have offered no failback. Not stored.
-        foreseen_waivers: What the pre-check has found that the failback of a drill must waive. Not stored.
+        way_back_options: The ``waivers`` that the failback needs, and whether it may ``rewrite_config``.
         id: A unique id, which keeps the move from entering the history twice.
     """
 
@@ -67,7 +67,7 @@ class Move:
     id: str = ""
     server_versions: Mapping[str, str] = field(default_factory=dict, compare=False)
     is_one_way: bool = field(default=False, compare=False)
-    foreseen_waivers: tuple[str, ...] = field(default=(), compare=False)
+    way_back_options: Result = field(default_factory=dict, compare=False)
 
     @property
     def moved(self) -> bool:
@@ -90,13 +90,17 @@ class Move:
 
     @property
     def fails_back_without_rewrite(self) -> bool:
-        """Whether the failback in ``way_back`` leaves the nodes' configuration files alone."""
-        return bool(re.search(r"rewrite_config\W+false", self.way_back))
+        """Whether the failback leaves the nodes' configuration files alone."""
+        return self._failback_options.get("rewrite_config") is False
 
     @property
     def failback_waivers(self) -> list[str]:
-        """The comparisons of the two nodes that the failback must waive. Stored records have them in ``way_back``."""
-        return [*self.foreseen_waivers, *waived_comparisons(self.way_back)]
+        """The comparisons of the two nodes that the failback must waive."""
+        return list(listed(self._failback_options.get("waivers")))
+
+    @property
+    def _failback_options(self) -> Result:
+        return self.way_back_options or stored_options_of_failback(self.way_back)
 
     @property
     def _is_unjudged(self) -> bool:
@@ -148,6 +152,8 @@ class Move:
         stored = {column.name: getattr(self, column.name) for column in fields(Move) if column.compare}
         if self.server_versions and self._is_unjudged:
             stored["server_versions"] = dict(self.server_versions)
+        if self.way_back_options:
+            stored["way_back_options"] = dict(self.way_back_options)
         return {**{key: None if value == "" else value for key, value in stored.items()}, "notes": list(self.notes)}
 
 

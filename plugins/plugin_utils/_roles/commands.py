@@ -11,7 +11,6 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, Callable
@@ -27,7 +26,7 @@ from ...module_utils._model.command_line import (
 from ...module_utils._model.move_options import FAILBACK_OPTIONS, MOVE_OPTIONS
 from ...module_utils._model.no_log import is_masked
 from ...module_utils._model.notes import KEPT
-from .._common.results import Result
+from .._common.results import Result, options_of_failback
 from .._common.text import listed
 from .._common.variables import REQUIRED_VARIABLES
 from .._records.move import Move, with_failback_waivers
@@ -51,6 +50,7 @@ NOT_INHERITED = frozenset(
 )
 """Options that apply only to the current run, and are not copied into a printed failback or remedy command."""
 _CHECKS = ("precheck", "postcheck")
+_RECOVERY_QUESTIONS = ("target", "keep_diverged", "accept_loss", "min_sentinels")
 
 
 @dataclass(frozen=True)
@@ -123,7 +123,8 @@ class Invocation:
 def rewrite(result: Result, commands: Sequence[Result], run: Invocation, remote_host: str = "") -> dict[str, Any]:
     """Rewrite the suggested commands in a module's result to use this run's inventory and connection options.
 
-    The commands of each remedy are also listed in ``remedy_commands``.
+    The commands of each remedy are also listed in ``remedy_commands``. So that no role has to read a command, the
+    results of their tasks also get ``recovery_answers`` and ``way_back_options``.
 
     Args:
         result: What the module has returned.
@@ -133,21 +134,19 @@ def rewrite(result: Result, commands: Sequence[Result], run: Invocation, remote_
             addresses and files.
     """
     by_line = {command["line"]: command for command in commands}
-    steps = {
-        with_reminder(command["line"], command.get("secrets", ())): _render_command(command, run)
-        for command in commands
-        if not command.get("is_failback")
-    }
+    remedies = {with_reminder(it["line"], it.get("secrets", ())): it for it in commands if not it.get("is_failback")}
+    steps = {old: _render_command(command, run) for old, command in remedies.items()}
     places = {
         line: f"On {remote_host}: " for line, command in by_line.items() if remote_host and "module" not in command
     }
 
     def rewritten(value: Any, key: str = "") -> Any:
         if isinstance(value, Mapping):
-            lines = [line for old, (line, _missing) in steps.items() if old in advice_of(value)]
+            advised = [old for old in steps if old in advice_of(value)]
             return {
                 **{name: rewritten(part, name) for name, part in value.items()},
-                **({"remedy_commands": lines} if lines else {}),
+                **({"remedy_commands": [steps[old][0] for old in advised]} if advised else {}),
+                **_as_data([remedies[old] for old in advised], by_line.get(str(value.get("way_back"))), run),
             }
         if isinstance(value, list):
             return [rewritten(part) for part in value]
@@ -160,6 +159,23 @@ def rewrite(result: Result, commands: Sequence[Result], run: Invocation, remote_
     return dict(rewritten(result))
 
 
+def _as_data(advised: Sequence[Result], way_back: Result | None, run: Invocation) -> dict[str, Any]:
+    """Return the options of the failback, and the survey's answers for each advised command that restores a master."""
+    if run.ad_hoc_host:
+        return {}
+    answers = [_recovery_answers(it["options"], run) for it in advised if it.get("module") == "recover"]
+    # The workflow for a recovery replaces a dead master without being asked to.
+    answers += [{} for it in advised if it.get("options", {}).get("strategy") == "plain"]
+    found = {"recovery_answers": answers, "way_back_options": way_back and options_of_failback(way_back)}
+    return {key: value for key, value in found.items() if value}
+
+
+def _recovery_answers(options: Result, run: Invocation) -> dict[str, Any]:
+    names = run.names_of("recover")
+    given = {names.option_of(name): it for name, it in _extra_variables_for(run, names, options).items() if it != ""}
+    return {name: it for name, it in given.items() if name in _RECOVERY_QUESTIONS}
+
+
 def advice_of(result: Result) -> str:
     """Return the advice for the operator in a module's result; empty if there is none.
 
@@ -169,18 +185,15 @@ def advice_of(result: Result) -> str:
     return str(result.get("remedy") or "".join(str(result.get("msg")).partition(KEPT)[1:]))
 
 
-def workflow_advice(commands: Sequence[str], is_again: bool = False) -> str:
-    """Translate recovery commands into advice on which AWX workflow to launch, since AWX users have no shell.
+def workflow_advice(recoveries: Sequence[Result], is_again: bool = False) -> str:
+    """Say which AWX workflow to launch for the ``recovery_answers`` of a result, since AWX users have no shell.
 
-    Return an empty string if no command recovers or replaces a dead master.
-
-    With ``is_again``, the advice says to launch the workflow "again".
+    Return an empty string if there are none. With ``is_again``, the advice says to launch the workflow "again".
     """
-    recoveries = [line for line in commands if f"{COLLECTION}.recover " in line]
-    if not recoveries and not any("strategy=plain" in line for line in commands):
+    if not recoveries:
         return ""
-    options = r"\b(?:recover_)?((?:target|keep_diverged|accept_loss|min_sentinels)=[^\s']+)"
-    answers = " or with ".join(" ".join(found) for line in recoveries if (found := re.findall(options, line)))
+    choices = (" ".join(f"{name}={value}" for name, value in it.items()) for it in recoveries if it)
+    answers = " or with ".join(dict.fromkeys(choices))
     # No punctuation follows an answer, because it would be copied with the value.
     return f"In AWX, launch the workflow Sentinel recovery{' again' * is_again}{f' with {answers}' if answers else '.'}"
 

@@ -334,7 +334,7 @@ def window(run: DrillRun, result: Result) -> dict[str, Any]:
         return {**ended, "has_plan": True, **({} if result["msg"] else dry_run)}
     foreseen = {
         "server_versions": run.precheck.snapshot.server_versions,
-        "foreseen_waivers": run.precheck.failback_waivers,
+        "way_back_options": {"waivers": list(run.precheck.failback_waivers)},
     }
     return {
         **ended,

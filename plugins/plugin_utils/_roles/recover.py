@@ -153,7 +153,7 @@ def _remedy_of(row: Result, is_job: bool) -> dict[str, Any]:
     Even a successful recovery has advice if some nodes are kept from replicating to preserve their data. In an AWX job
     (``is_job``), that advice also names the workflow to launch.
     """
-    in_awx = workflow_advice(row.get("remedy_commands") or ()) if is_job and not row.get("error") else ""
+    in_awx = workflow_advice(row.get("recovery_answers") or ()) if is_job and not row.get("error") else ""
     return {"remedy": f"{advice_of(row)} {in_awx}".strip() or None}
 
 
@@ -217,8 +217,9 @@ def _advice_after_refusal(row: Result, is_in_workflow: bool) -> str:
 
     This ends the job's output, away from the remedy and its conditions. So answers that give up data get a warning.
     """
-    advice = workflow_advice(row.get("remedy_commands") or (), is_in_workflow)
-    if not any(answer in advice for answer in ("accept_loss=true", "target=")):
+    recoveries = row.get("recovery_answers") or ()
+    advice = workflow_advice(recoveries, is_in_workflow)
+    if not any(it.get("target") or it.get("accept_loss") == "true" for it in recoveries):
         return advice
     return f'First read "What to do" above, because the following answers can lose writes. {advice}'
 

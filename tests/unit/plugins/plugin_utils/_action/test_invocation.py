@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import json
 import shlex
 from collections import UserDict
 from pathlib import Path
@@ -35,7 +36,8 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.invocati
 )
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard import catalog
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.selection import SELECTION
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.commands import resume, rewrite
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import read_move
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.commands import resume, rewrite, workflow_advice
 
 CONNECTION = {"sentinels": "staging", "redis_password": "hunter2"}
 RECOVERY = Command("recover", {"sentinels": ["s:1"], "master_name": "m", "target": None, "redis_password": ""})
@@ -76,9 +78,44 @@ def test_playbook_run_rewrites_suggested_module_calls_as_ansible_playbook_comman
     text = f"Run: {line} Then: On a: redis-cli 'a b'"
     assert result == {
         "msg": f"Down. {text}",
-        "checks": [{"remedy": text, "remedy_commands": [line, "redis-cli 'a b'"]}, {"remedy": None}],
+        "checks": [
+            {"remedy": text, "remedy_commands": [line, "redis-cli 'a b'"], "recovery_answers": [{}]},
+            {"remedy": None},
+        ],
     }
     assert type(result["checks"][0]["remedy"]) is str  # pylint: disable=unidiomatic-typecheck  # no subclass
+
+
+@pytest.mark.parametrize(
+    ("module", "options", "advice"),
+    [
+        ("failover", {"target": "a:1"}, ""),
+        ("failover", {"target": "a:1", "strategy": "plain"}, "In AWX, launch the workflow Sentinel recovery."),
+        ("recover", {"master_name": "target=x"}, "In AWX, launch the workflow Sentinel recovery."),
+        (
+            "recover",
+            {"target": "a:1", "accept_loss": True, "timeout": 5},
+            "In AWX, launch the workflow Sentinel recovery with target=a:1 accept_loss=true",
+        ),
+    ],
+)
+def test_recover_and_plain_failover_commands_point_to_awx_recovery_workflow(module, options, advice):
+    result = returned({"remedy": Remedy(Command(module, options))}, reader().of_role("", {}))
+    assert workflow_advice(result.get("recovery_answers", ())) == advice
+
+
+@pytest.mark.parametrize(
+    ("options", "waivers", "is_unwritable"),
+    [
+        ({"waivers": ["clocks", "takeover_users"], "rewrite_config": False}, ["takeover_users"], True),
+        ({"master_name": "takeover_data rewrite_config=false"}, [], False),
+    ],
+)
+def test_failback_gets_its_options_as_data_and_not_from_the_words_of_a_command(options, waivers, is_unwritable):
+    way_back = Remedy(Command("failover", options, is_failback=True))
+    stored = read_move(returned({"way_back": way_back}, reader().of_role("", {}))).as_result()
+    move = read_move(json.loads(json.dumps(stored)))
+    assert (move.failback_waivers, move.fails_back_without_rewrite) == (waivers, is_unwritable)
 
 
 def test_suggested_command_limits_hosts_to_affected_deployment():

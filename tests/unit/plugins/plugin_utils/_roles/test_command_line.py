@@ -62,18 +62,3 @@ def test_failback_after_plain_failover_does_not_inherit_disabled_precheck(strate
     move = Move("shop", "switched", True, "a:1", "b:1", strategy=strategy, way_back="there is one")
     line = commands.failback([move], run, has_one_master=True)
     assert ("target=a:1" in line, "failover_precheck=false" in line) == (True, is_unchecked)
-
-
-@pytest.mark.parametrize(
-    ("command", "advice"),
-    [
-        ("redis_ha.sentinel.failover -e target=a:1", ""),
-        (
-            "redis_ha.sentinel.failover -e target=a:1 -e failover_strategy=plain",
-            "In AWX, launch the workflow Sentinel recovery.",
-        ),
-        ("redis_ha.sentinel.recover -e master_name=shop", "In AWX, launch the workflow Sentinel recovery."),
-    ],
-)
-def test_recover_and_plain_failover_commands_point_to_awx_recovery_workflow(command, advice):
-    assert commands.workflow_advice([f"ansible-playbook {command}"]) == advice

@@ -125,6 +125,7 @@ def test_recovery_leaving_diverged_node_held_prints_follow_up_command(is_job):
         "old_master": PLANNED["new_master"],
         "msg": msg,
         "remedy_commands": [command],
+        "recovery_answers": [{"target": "b:1", "accept_loss": "true"}],
     }
     found = of(plans=loop(shop=PLANNED), runs=loop(shop=kept), is_job=is_job)
     verdict = judge(read_window({"role": "recover", **found["window"]}))
@@ -135,10 +136,11 @@ def test_recovery_leaving_diverged_node_held_prints_follow_up_command(is_job):
     assert "remedy" not in found["result"]["shop"]
 
 
-@pytest.mark.parametrize(("answer", "warns"), [("accept_loss=true", True), ("target=b:1", True), ("timeout=60", False)])
-def test_refused_awx_recovery_warns_before_suggesting_options_that_lose_writes(answer, warns):
-    command = f"ansible-playbook redis_ha.sentinel.recover -e {answer}"
-    refused = {"outcome": "refused", "error": "master_heard", "msg": "It may be alive.", "remedy_commands": [command]}
+@pytest.mark.parametrize(
+    ("answers", "warns"), [({"accept_loss": "true"}, True), ({"target": "b:1"}, True), ({}, False)]
+)
+def test_refused_awx_recovery_warns_before_suggesting_options_that_lose_writes(answers, warns):
+    refused = {"outcome": "refused", "error": "master_heard", "msg": "It may be alive.", "recovery_answers": [answers]}
     before, _advice = of(plans=loop(shop=refused), is_job=True)["window"]["failure"].split("In AWX, launch")
     assert ("can lose writes" in before) is warns
 
