@@ -52,6 +52,7 @@ AWX = ROOT / "awx"
 ROLES = (
     "precheck",
     "postcheck",
+    "postcheck",
     "failover",
     "drain",
     "drill",
