@@ -52,7 +52,6 @@ AWX = ROOT / "awx"
 ROLES = (
     "precheck",
     "postcheck",
-    "postcheck",
     "failover",
     "drain",
     "drill",
@@ -66,6 +65,7 @@ ROLES = (
 PLAYBOOKS = (
     "status",
     "precheck",
+    "postcheck",
     "failover",
     "drain",
     "move_back",
