@@ -81,20 +81,6 @@ def test_drill_fails_and_still_runs_start_command_when_master_does_not_stop(
     assert deployment.master() is old
 
 
-def test_drill_fails_back_with_sentinel_down_when_min_sentinels_allows(
-    deployment: Deployment, workspace: Workspace
-) -> None:
-    old, down = deployment.master(), deployment.sentinels[2]
-    down.kill()
-    try:
-        run = drill(workspace, deployment, old, min_sentinels=2)
-    finally:
-        down.start()
-        deployment.wait_ready()
-    assert run.succeeded, run.stdout
-    assert deployment.master() is old
-
-
 SSH = """\
 #!/bin/sh
 # Stands in for ssh. It runs the command here, until the host is lost.

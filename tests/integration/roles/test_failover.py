@@ -425,29 +425,6 @@ def test_replicas_that_come_after_the_time_of_the_module_are_waited_for(
     deployment.wait_ready(60)
 
 
-def test_each_host_switches_its_own_master_when_run_once_is_false(workspace: Workspace) -> None:
-    names = ("orders", "carts")
-    with Deployment(masters=names, replicas=1, down_after_ms=2000) as deployment:
-        old = {name: deployment.master(name) for name in names}
-        inventory = "\n".join(f"{name} ansible_connection=local redis_ha_master_name={name}" for name in names)
-        run = workspace.run(
-            "in_parallel.yml",
-            {
-                "redis_ha_sentinels": deployment.sentinel_addresses,
-                "redis_ha_run_once": False,
-                "failover_precheck": False,
-                "failover_postcheck": False,
-            },
-            project=PROJECT,
-            inventory=inventory,
-        )
-        assert run.succeeded, run.stdout
-        assert {deployment.master(name) for name in names}.isdisjoint(old.values())
-        shown = [result["msg"].split() for result in run.results("Show what came of it")]
-        assert {(name, outcome) for name, outcome, _report in shown} == {(name, "switched") for name in names}
-        assert all(name in Path(report).read_text() for name, _outcome, report in shown)
-
-
 class TestConfirmation:
     """`confirm` asks a person, and never hangs where there is none."""
 

@@ -226,15 +226,6 @@ def test_drain_losing_its_delegate_writes_report_and_prints_working_resume_comma
     assert site.master_host != old
 
 
-def test_error_explains_why_configured_password_did_not_reach_module(site):
-    sentinel = site.staging.sentinel_addresses[0]
-    assert "--limit staging" in site.run(f"precheck -e sentinels={sentinel}")[1]
-    exported = site.run(f"status -e sentinels={sentinel} -e redis_ha_delegate_to=stg2", REDIS_PASSWORD=PASSWORD)[1]
-    assert "REDIS_PASSWORD is set on the controller" in exported
-    module = f"redis_ha.sentinel.failover -a 'sentinels={sentinel} master_name=mymaster'"
-    assert "redis_ha_redis_password is set" in site.workspace.type(f"ansible stg1 -i hosts --check -m {module}")[1]
-
-
 def test_documented_multi_deployment_inventory_works_for_switchover(site):
     (variables,) = (block.text for block in code_blocks() if block.text.startswith("# group_vars/staging/"))
     # In the lab each Sentinel has another port.

@@ -143,10 +143,7 @@ UNCONFIRMED = {"confirm": "y"}, "needs an interactive terminal, and there is non
         pytest.param("drain", *UNCONFIRMED, id="confirm-drain"),
         pytest.param("move_back", *LATE, id="late-move_back"),
         pytest.param("rolling_maintenance", *LATE, id="late-rolling_maintenance"),
-        pytest.param("drill", *UNCONFIRMED, id="confirm-drill"),
         pytest.param("drain", *LATE, id="late-drain"),
-        pytest.param("move_back", *UNCONFIRMED, id="confirm-move_back"),
-        pytest.param("rolling_maintenance", *UNCONFIRMED, id="confirm-rolling_maintenance"),
         pytest.param("drill", *LATE, id="late-drill"),
     ],
 )

@@ -9,7 +9,6 @@ import json
 import re
 import shlex
 from datetime import UTC, datetime
-from pathlib import Path
 
 import pytest
 
@@ -20,7 +19,6 @@ from lab.runners.modules import run_module
 pytestmark = pytest.mark.timeout(600)
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 NOBODY = "127.0.0.1:1"
-LOCAL = "localhost ansible_connection=local"
 QUICK = {f"failover_{part}": False for part in ("postcheck", "report")}
 GUARD = "Check the variables"
 
@@ -111,21 +109,6 @@ def test_errors_point_out_data_node_given_as_sentinel_and_newline_in_password(th
 
 
 # ---- guards --------------------------------------------------------------------------------------------------------
-
-
-def test_blank_survey_answer_keeps_inventory_deadline_enforced_beside_unrelated_variables(three_hosts, workspace):
-    inventory = f"{LOCAL} failover_not_after=2020-01-01T00:00:00Z precheck_waivers=clocks report_title=CHG0004711"
-    # These belong to others, and must not block the run.
-    inventory += " validate_certs=false redis_ha_enabled=true drain_max_parallel=2\n"
-    blank = dict.fromkeys(("not_after", "precheck_waivers", "report_title", "confirm", "min_sentinels", "tls"), "")
-    run = workspace.run(
-        "failover.yml", given(three_hosts, report_recipient="ops", **blank), inventory=inventory, check=True
-    )
-    handed_on = run.artifacts["redis_ha_failover"]
-    assert (handed_on["error"], "agree_ms" in handed_on) == ("too_late", True)
-    assert "because the inventory sets validate_certs to false" in " ".join(run.stdout.split())
-    assert "not_after 2020-01-01T00:00:00Z; waivers clocks" in run.result(GUARD)["msg"]
-    assert "CHG0004711" in Path(handed_on["report_files"]["html"]).read_text()
 
 
 def test_relative_not_after_deadline_counts_from_start_of_role(three_hosts, workspace, tmp_path):

@@ -171,9 +171,9 @@ def test_auth_error_explains_password_source(task_vars, monkeypatch):
     in_group = task_vars(inventory={"staging": {"redis_ha_redis_password": "x"}})
     assert "--limit staging" in RoleTask("failover", stg1=refused).run(**in_group)["msg"]
     ad_hoc = RoleTask("failover", "elsewhere", here=refused)
-    assert "redis_ha_redis_password" in ad_hoc.run(**task_vars(redis_ha_redis_password="x"))["msg"]
+    assert "redis_ha_redis_password is set" in ad_hoc.run(**task_vars(redis_ha_redis_password="x"))["msg"]
     monkeypatch.setenv("REDIS_PASSWORD", "x")
-    assert "REDIS_PASSWORD" in RoleTask("failover", stg1=refused).run(**task_vars())["msg"]
+    assert "REDIS_PASSWORD is set on the controller" in RoleTask("failover", stg1=refused).run(**task_vars())["msg"]
 
 
 PLAYBOOK = {"redis_ha_playbook": "status"}

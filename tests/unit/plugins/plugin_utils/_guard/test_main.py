@@ -299,7 +299,7 @@ def test_connection_uses_unprefixed_names_and_controller_tls_env_only_in_playboo
 
 def test_validate_certs_false_warns_only_if_set_in_inventory():
     (warning,) = admitted(inventory={"validate_certs": False}).warnings
-    assert warning.startswith("Certificates are not checked")
+    assert warning.startswith("Certificates are not checked, because the inventory sets validate_certs to false")
     assert admitted(inventory={"validate_certs": True}).warnings == admitted(validate_certs=False).warnings == ()
 
 
