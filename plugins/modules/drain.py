@@ -198,7 +198,7 @@ masters:
       type: list
       elements: dict
     way_back:
-      description: The failback command. Null if the master did not move, or if the old master runs an older version.
+      description: The failback command. Null if the master did not move, or if its notes say why none is offered.
       type: str
   sample: []
 counts:

@@ -469,8 +469,8 @@ server_versions:
 way_back:
   description:
     - The failback command, which moves the master back.
-    - "Null if the master did not move, or if a failback could lose writes: when the old master runs an older version,
-      and after the error V(new_master_restarted)."
+    - Null if the master did not move, after the error V(new_master_restarted), and if a failback would be refused or
+      could lose writes. RV(notes) then says why.
   returned: always
   type: str
   sample: >-

@@ -32,6 +32,7 @@ options:
   excused:
     description:
       - Replicas to report but not wait for, each as C(host:port), for example one that was already down.
+      - A former master that is still stuck in a script is never waited for.
     type: list
     elements: str
     default: []

@@ -38,7 +38,7 @@ from .._state.outage_advice import outage_remedy
 from .._state.restarted_master import replicas_to_be_overwritten
 from .._state.stuck_leader import stuck_leader_in
 from .master import has_restarted_as_replica
-from .sentinel_links import has_never_answered, locked_out, master_login_failure, never_answered
+from .sentinel_links import has_never_answered, locked_out, master_login_failure, never_answered, refused_certificate
 
 _OF_SENTINELS = {
     *("sentinels_missing", "sentinel_unreachable", "sentinels_disagree", "sentinels_apart", "no_quorum"),
@@ -100,7 +100,8 @@ def diagnose(snapshot: Snapshot, request: Request | None = None) -> Diagnosis | 
     if state.situation == Situation.FAILING_OVER:
         return _if_failing_over(snapshot, state)
     if state.situation == Situation.WORKING:
-        found = _if_restarted(snapshot, state.masters[0]) or _if_locked_out(snapshot, state.masters[0])
+        master = state.masters[0]
+        found = _if_restarted(snapshot, master) or _if_locked_out(snapshot, master) or _if_unverified(snapshot)
     else:
         found = _if_not_working(snapshot, state, request or Request(snapshot.master_name))
     return _if_never_answered(snapshot, found) if has_never_answered(snapshot) else found
@@ -130,6 +131,11 @@ def _if_restarted(snapshot: Snapshot, address: Address) -> Diagnosis | None:
         ),
         frozenset(_OF_NODES),
     )
+
+
+def _if_unverified(snapshot: Snapshot) -> Diagnosis | None:
+    check = refused_certificate(snapshot)
+    return Diagnosis(check.detail, check.remedy, _WITHOUT_LOGIN | {"known_sentinels"}) if check else None
 
 
 def _if_locked_out(snapshot: Snapshot, master: Address) -> Diagnosis | None:

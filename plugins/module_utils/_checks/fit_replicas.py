@@ -18,7 +18,7 @@ from .._model.command_line import Remedy
 from .._model.finding import CRITICAL, WARNING, Check, Status, critical, finding, ok
 from .._model.identity import own_nodes
 from .._model.replies import NEVER_MS
-from .._model.snapshot import NodeView, Snapshot, once_per_snapshot
+from .._model.snapshot import NodeView, Snapshot, cannot_load, once_per_snapshot
 from .._model.strategy import Strategy
 from .._model.wording import counted, joined, joined_by_fault
 from .._state.access import node_check
@@ -40,8 +40,11 @@ _HEALTH_REMEDIES = {
         "Upgrade the replica to the master's version: an older replica may not understand all that its master sends."
     ),
     "newer_version": (
-        "This is normal during an upgrade. Upgrade the older nodes soon: they may be unable to do a full resync from"
-        " a newer version."
+        "This is normal during an upgrade. Upgrade the older nodes soon: there is no failback from a newer version."
+    ),
+    "other_product": (
+        "Redis and Valkey have diverged, so the replica may not understand all that its master sends. Finish the"
+        " migration soon, or run one product on all nodes."
     ),
     "incomplete": (
         "Look for the errors in the replica's log. Fix the cause, such as a module or command that only the master"
@@ -55,7 +58,7 @@ _HEALTH_REMEDIES = {
     ),
 }
 
-_FAULTS_OF_ANY_REPLICA = ("older_version", "incomplete")
+_FAULTS_OF_ANY_REPLICA = ("older_version", "other_product", "incomplete")
 _SYMPTOMS_OF_UNLISTED = ("target_stale", "target_down", "node_unreachable")
 _NOT_QUERIED = ("node_auth", "node_tls", "node_not_permitted", "node_clients", "node_unreachable")
 
@@ -236,13 +239,7 @@ def _reservations(context: CheckContext, node: NodeView) -> list[tuple[str, str]
     if master is None:
         return reservations
     if not node.same_series(master):
-        code = "older_version" if node.older_than(master) else "newer_version"
-        reservations.append(
-            (
-                code,
-                f"it runs {node.product} {node.dotted_version}, the master {master.product} {master.dotted_version}",
-            )
-        )
+        reservations.append(_other_version(node, master))
     limit, masters_limit = node.number("maxmemory"), master.number("maxmemory")
     if limit and masters_limit is not None and (masters_limit == 0 or limit < masters_limit):
         reservations.append(
@@ -253,6 +250,14 @@ def _reservations(context: CheckContext, node: NodeView) -> list[tuple[str, str]
         reservations.append(("no_eviction", f"its maxmemory-policy is noeviction, the master's is {policy}"))
     reservations += _backlog_reservations(context, node, master)
     return reservations
+
+
+def _other_version(node: NodeView, master: NodeView) -> tuple[str, str]:
+    text = f"it runs {node.product} {node.dotted_version}, the master {master.product} {master.dotted_version}"
+    if node.older_than(master):
+        return "older_version" if node.product == master.product else "other_product", text
+    one_way = ", which cannot load this replica's data in a full resync" if cannot_load(master, node) else ""
+    return "newer_version", text + one_way
 
 
 @once_per_snapshot

@@ -198,11 +198,27 @@ def check_duplicate_addresses(snapshot: Snapshot) -> list[Check]:
     if not found:
         return _warn_of_loopback(snapshot) or [ok("no server was seen to be listed under several addresses")]
     details = dict.fromkeys(
-        f"{joined(it.addresses)} are one server, but Sentinel lists it several times" for it in found
+        f"{joined(it.addresses)} are one server, but Sentinel lists it several times"
+        + (", by IPv4 and by IPv6" if len({":" in one.host for one in it.addresses if not is_name(one)}) > 1 else "")
+        for it in found
     )
-    steps = dict.fromkeys(announce_remedy(snapshot, _address_to_keep(snapshot, it.addresses)) for it in found)
+    steps = dict.fromkeys(_how_to_keep(snapshot, _address_to_keep(snapshot, it.addresses)) for it in found)
     remedy = Remedy(*steps, "Then make the Sentinels forget the other address:", forget_command(snapshot))
     return [refusal("one_address", "; ".join(details), remedy)]
+
+
+def _how_to_keep(snapshot: Snapshot, address: Address) -> str:
+    """Explain how to keep a server from being listed at any other address again."""
+    node = snapshot.node(address)
+    has_one_port = all(row.address.port == address.port for _view, row in snapshot.rows(address))
+    if node is None or node.setting("replica-announce-ip") != address.host or not has_one_port:
+        return announce_remedy(snapshot, address)
+    if node.setting("dual-channel-replication-enabled") == "yes" and node.version < (9, 1, 0):
+        return (
+            f"{address} announces its address, but older releases of Valkey omit that on the second channel of a full"
+            f" resync. Upgrade it, or send it CONFIG SET dual-channel-replication-enabled no, and {how_to_save(node)}."
+        )
+    return f"{address} is set to announce that address already. Send it CLIENT KILL TYPE master, so that it does."
 
 
 def _warn_of_loopback(snapshot: Snapshot) -> list[Check]:
@@ -222,15 +238,22 @@ def _address_to_keep(snapshot: Snapshot, addresses: Sequence[Address]) -> Addres
     """Return the address to keep for a server that Sentinel lists under several ``addresses``.
 
     A loopback address comes last. Otherwise, in order of preference: the address that Sentinel reports as the master,
-    the server's ``replica-announce-ip``, a host name, and an address that is not in the master's ``INFO replication``.
-    Sentinel knew that one first: it is where an old master was monitored, and so what its failback names.
+    the server's ``replica-announce-ip``, a host name, the master's IP version, and an address that is not in the
+    master's ``INFO replication``. Sentinel knew that one first: it is where an old master was monitored, and so what its failback names.
     """
     node, master = snapshot.node(addresses[0]), snapshot.node(snapshot.master_address)
     configured = node.setting("replica-announce-ip") if node else ""
     in_use = {line.address for line in master.replication.attached} if master and master.replication else set()
+    is_ipv6 = snapshot.master_address is not None and ":" in snapshot.identity(snapshot.master_address).host
     return max(
         sorted([it for it in addresses if not is_loopback(it.host)] or addresses),
-        key=lambda it: (it == snapshot.master_address, it.host == configured, is_name(it), it not in in_use),
+        key=lambda it: (
+            it == snapshot.master_address,
+            it.host == configured,
+            is_name(it),
+            (":" in it.host) == is_ipv6,
+            it not in in_use,
+        ),
     )
 
 

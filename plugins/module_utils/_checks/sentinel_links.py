@@ -23,6 +23,7 @@ from .spec import CheckSpec, Required
 
 FIRST_TO_RECONNECT = (7, 0, 0)
 """Older Sentinels keep the connections that have failed to log in, even when they get another password."""
+FIRST_TO_VERIFY_NAMES = (8, 12, 0)
 
 
 @CheckSpec(
@@ -100,6 +101,28 @@ def login_remedy(snapshot: Snapshot) -> str:
         f"Most likely Sentinel's password is missing or outdated. Send SENTINEL SET {name} auth-pass PASSWORD to "
         f"every Sentinel, with the password that the nodes accept now.{reconnect} With an ACL user, also check "
         "auth-user, and that this user may send PING."
+    )
+
+
+def refused_certificate(snapshot: Snapshot) -> Check | None:
+    """Return a finding if Sentinels that verify host names have no connection to a master that answers us."""
+    # Unless the user has turned that off, this run has just verified the same name itself.
+    if {"tls_check_hostname", "validate_certs", "address_map"}.isdisjoint(snapshot.connection):
+        return None
+    sentinels = [
+        view.address
+        for view in snapshot.monitoring_sentinels
+        if view.certificate and view.product == "redis" and view.version >= FIRST_TO_VERIFY_NAMES
+        if view.master and {"disconnected", "s_down"} <= view.master.flags
+    ]
+    if not sentinels:
+        return None
+    return finding(
+        CRITICAL,
+        f"{with_verb(sentinels, 'has', 'have', 'Sentinel')} no connection to the master, possibly because its"
+        " certificate does not name its address. Sentinel demands that from Redis 8.12 on",
+        "If that Sentinel's log has -tls-identity-mismatch, add each server's address to its certificate. Or put"
+        " `sentinel tls-verify-hostnames no` into sentinel.conf, and restart that Sentinel. Otherwise check its network.",
     )
 
 

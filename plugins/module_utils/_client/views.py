@@ -31,13 +31,14 @@ from .._model.replies import (
     parse_watchers,
 )
 from .._model.snapshot import NodeView, SentinelView, is_loopback
+from .._model.versions import needs_direct_hellos
 from .._state.node_state import is_loading
 from .bounded_reads import MAX_ELEMENTS
 from .connection import Client
 from .included_files import included_directives, modules_in_file
 from .profile import profile_of, profile_questions, with_keyspace_channels, with_unflagged_writes
 from .users import read_users
-from .votes import VOTE_QUESTIONS, refused_voter, sentinel_user
+from .votes import VOTE_QUESTIONS, refused_announcer, refused_voter, sentinel_user
 
 QUESTIONS = ("MASTER", "GET-MASTER-ADDR-BY-NAME", "REPLICAS", "SENTINELS", "CKQUORUM")
 """The subcommands of SENTINEL that are asked about each master."""
@@ -126,9 +127,11 @@ def ask_sentinel(
         questions = _questions(master_names[start : start + MASTERS_AT_ONCE])
         about += _about_each(client.query_many(questions, keep_errors=True))
     is_misnamed = not any(fields["master"] for fields in about) and 0 < master_count(info) <= MAX_MASTERS_LISTED
+    product, version = _program(info)
     own = SentinelView(
         address=client.address,
-        version=parse_version(info.get("valkey_version") or info.get("redis_version", "")),
+        product=product,
+        version=version,
         run_id="" if isinstance(my_id, ReplyError) else str(my_id),
         process_id=info.get("run_id", ""),
         pid=int(info.get("process_id", 0)) or None,
@@ -141,9 +144,14 @@ def ask_sentinel(
         known_names=tuple(entry.name for entry in _masters(client)) if is_misnamed else (),
         answered_ms=answered_ms,
         certificate=client.certificate,
-        **_permitted(client, rest[len(first) :]),
+        **_permitted(client, rest[len(first) :], needs_direct_hellos(product, version)),
     )
     return {name: replace(own, **fields) for name, fields in zip(master_names, about)}
+
+
+def _program(info: Mapping[str, str]) -> tuple[str, tuple[int, int, int]]:
+    product = "valkey" if "valkey_version" in info else "redis"
+    return product, parse_version(info.get(f"{product}_version", ""))
 
 
 def master_count(info: Mapping[str, str]) -> int:
@@ -165,7 +173,7 @@ def _masters(client: Client) -> tuple[MasterEntry, ...]:
     return () if isinstance(rows, ReplyError) else tuple(parse_master_entry(row) for row in rows)
 
 
-def _permitted(client: Client, probes: Sequence[Any]) -> dict[str, Any]:
+def _permitted(client: Client, probes: Sequence[Any], needs_hellos: bool) -> dict[str, Any]:
     """Return the ``SentinelView`` fields that say which commands the Sentinel permits and supports.
 
     ``probes`` are its replies to ``PROBES`` and ``VOTE_QUESTIONS``. If these were not sent, the result is empty.
@@ -175,6 +183,7 @@ def _permitted(client: Client, probes: Sequence[Any]) -> dict[str, Any]:
     failover, coordinated, hello, log, setting = probes
     return {
         "refused_voter": refused_voter(client, log, setting),
+        "refused_announcer": refused_announcer(client, log, setting) if needs_hellos else "",
         "sentinel_user": sentinel_user(setting),
         "failover_refused": _probe_refusal(failover),
         "hello_refused": _probe_refusal(hello),
@@ -277,10 +286,11 @@ def node_of(address: Address, info: Mapping[str, str], role: Any) -> NodeView:
     if master is not None and master.port == address.port and is_loopback(master.host):
         # It follows itself, whatever that address means on this host or to a Sentinel.
         own_role, link = replace(own_role, master=address), replace(link, master=address)
+    product, version = _program(info)
     return NodeView(
         address=address,
-        product="valkey" if "valkey_version" in info else "redis",
-        version=parse_version(info.get("valkey_version") or info.get("redis_version", "")),
+        product=product,
+        version=version,
         compatible_version=parse_version(info.get("redis_version", "")),
         run_id=info.get("run_id", ""),
         role=own_role,

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Finds out whether a Sentinel's ACLs let its peers request votes. The permissions for this test are optional.
+"""Finds out whether a Sentinel's ACLs let its peers request votes and send hellos. This needs optional permissions.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -12,7 +12,7 @@ from contextlib import suppress
 from typing import Any
 
 from .._model.errors import ReplyError
-from .._model.replies import ClientRow, parse_client_list
+from .._model.replies import HELLO_PROBE, ClientRow, parse_client_list
 from .connection import Client
 
 VOTE_QUESTIONS: list[tuple[object, ...]] = [("ACL", "LOG"), ("SENTINEL", "CONFIG", "GET", "sentinel-user")]
@@ -39,6 +39,18 @@ def refused_voter(client: Client, log: Any, setting: Any) -> str | None:
             return next((user for user, answer in zip(users, answers) if answer != "OK"), "")
     entries = map(_fields, log) if isinstance(log, list) else ()
     return next((entry.get("username") for entry in entries if _is_recent_refusal(entry)), None)
+
+
+def refused_announcer(client: Client, log: Any, setting: Any) -> str:
+    """Return the ACL user of peer Sentinels whose hellos this Sentinel denies; empty if none is known.
+
+    Raises:
+        LinkError: The Sentinel cannot be asked.
+    """
+    users = _users_of_peers(client, log, setting)
+    questions: list[tuple[object, ...]] = [("ACL", "DRYRUN", user, *HELLO_PROBE) for user in users]
+    answers = client.query_many(questions, keep_errors=True) if users else []
+    return next((user for user, answer in zip(users, answers) if isinstance(answer, str) and answer != "OK"), "")
 
 
 def sentinel_user(setting: Any) -> str:

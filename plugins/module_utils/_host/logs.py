@@ -15,17 +15,19 @@ from .secrets import without_secrets
 _SHOWN_LINES, _SHOWN_CHARACTERS = 6, 300
 _ROUTINE = re.compile(
     r"^(Starting|Started|Stopping|Stopped|Failed to start) |Deactivated successfully|Succeeded|Consumed|Scheduled restart"
-    r"|repeated too quickly|Failed with result|FATAL CONFIG FILE ERROR|^[-+ _.|(`]|^[0-9a-f]*$"
+    r"|repeated too quickly|Failed with result|FATAL CONFIG FILE ERROR|^(?!-tls-)[-+ _.|(`]|^[0-9a-f]*$"
     r"|Please report the crash|If a (Redis )?module was involved|Suspect RAM error|Some other issues could be"
     r"|^[0-9-]* [0-9:.]* .* (container|image) |oO0Oo|version=|Configuration loaded|Server initialized"
     r"|[Ss]upervis(ed|ion) |requested shutdown|ready to exit|Sentinel ID is|Connection with .* lost|signal-handler"
     r"|WARNING.*(overcommit|Transparent|TCP backlog|authentication)|Warning: no config"
-    r"|CONFIG REWRITE executed with success|modifier in the user description"
+    r"|CONFIG REWRITE executed with success|modifier in the user description|off-CPU"
     r"|^pam_\w+\(|^\S+ exited with code|Aborting on container exit|implies --abort|^Attaching to "
     r"|^(Creating|Recreating|Removing) (network |\S+ +\.\.\.)"
 )
 """The lines of an ordinary start or stop, which explain nothing."""
 _TROUBLE = re.compile("[Ee]rror|[Uu]nable to|ERR|NOAUTH|WRONGPASS")
+_CONNECTION = re.compile(r" \(addr=\S* laddr=\S*\)$")
+"""Makes each failed TLS handshake a line of its own, so that these would displace their cause."""
 _HEADLINE = re.compile("crashed by signal|Guru Meditation|==> .* is not true")
 _COLOUR, _OF_COMPOSE = re.compile(r"\x1b\[[\d;]*[A-Za-z]"), re.compile(r"^[\w.-]+[_-]\d+ +\| {0,2}")
 """In the foreground, Compose begins each line with its container's name."""
@@ -116,7 +118,7 @@ def _without_crash_reports(lines: Sequence[str]) -> Iterator[str]:
 def to_show(lines: Iterable[str]) -> List[str]:
     """Return the last distinct lines, without secrets. A unit that is restarted again and again repeats itself."""
     shown: List[str] = []
-    for line in dict.fromkeys(reversed(list(lines))):
+    for line in dict.fromkeys(_CONNECTION.sub("", it) for it in reversed(list(lines))):
         safe = without_secrets(line)[:_SHOWN_CHARACTERS]
         if safe and safe not in shown:
             shown.insert(0, safe)

@@ -18,7 +18,7 @@ from .errors import ErrorKind
 from .info_cache import CachedInfo, InfoCache
 from .profile import Profile
 from .replies import Hello, MasterEntry, PeerEntry, ReplicaEntry, Replication, Role
-from .versions import is_older, version_text
+from .versions import can_copy, is_older, version_text
 
 Found = TypeVar("Found")
 
@@ -43,6 +43,7 @@ class SentinelView:
         known_names: The master names that it monitors, if it knows none of the requested ones.
         refused_voter: The ACL user of its peers, if it denies that user's vote requests. Empty if it permits them, and
             ``None`` if that is unknown.
+        refused_announcer: The ACL user of its peers, if it denies their hellos and is slow to follow them otherwise.
         sentinel_user: The user with which it logs in to its peers; empty if unknown.
         answered_ms: When it replied, by this process's monotonic clock.
         certificate: The expiry of its TLS certificate.
@@ -74,6 +75,8 @@ class SentinelView:
     known_names: tuple[str, ...] = ()
     refused_voter: str | None = None
     sentinel_user: str = ""
+    refused_announcer: str = ""
+    product: str = "redis"
     answered_ms: int = field(default=0, compare=False)
     certificate: Expiry | None = field(default=None, compare=False)
 
@@ -223,6 +226,11 @@ class NodeView:
     def kills_many_ids(self) -> bool:
         """Return whether the node's version accepts several client ids in a single ``CLIENT KILL ID`` command."""
         return self.product == "valkey" and self.version >= (8, 1, 0)
+
+    @property
+    def shows_libraries(self) -> bool:
+        """Return whether ``CLIENT LIST`` has the library of a connection."""
+        return self.compatible_version >= (7, 2, 0)
 
     @property
     def dotted_version(self) -> str:
@@ -486,6 +494,11 @@ def runs_older_version(snapshot: Snapshot, node: Address | None, other: Address 
     """
     one, two = snapshot.node(node), snapshot.node(other)
     return one is not None and two is not None and one.reachable and two.reachable and one.older_than(two)
+
+
+def cannot_load(replica: NodeView, master: NodeView) -> bool:
+    """Return whether a full resync is certain to fail. With ``rdb-version-check relaxed``, that depends on the data."""
+    return can_copy(replica, master) is False and replica.setting("rdb-version-check") != "relaxed"
 
 
 def is_loopback(host: str) -> bool:

@@ -14,10 +14,19 @@ import re
 from collections.abc import Collection, Mapping
 from typing import Protocol
 
-_RDB_VERSIONS = (((8, 10), 15), ((8, 8), 14), ((8, 6), 13), ((7, 4), 12), ((7, 2), 11), ((7, 0), 10), ((0, 0), 9))
+_RDB_VERSIONS = (
+    ((8, 12), 17),
+    ((8, 10), 15),
+    ((8, 8), 14),
+    ((8, 6), 13),
+    ((7, 4), 12),
+    ((7, 2), 11),
+    ((7, 0), 10),
+    ((0, 0), 9),
+)
 """The first Redis that writes each RDB version. A server reads its own RDB version and all earlier ones."""
 
-_NEWEST_KNOWN = {"redis": (8, 10), "valkey": (9, 1)}
+_NEWEST_KNOWN = {"redis": (8, 12), "valkey": (9, 2)}
 """The last versions whose formats are described here. A later one writes the same RDB version, or a higher one."""
 
 _SHARED_RDB_VERSION = 11
@@ -29,6 +38,11 @@ _VALKEY_THAT_ADAPTS = (9, 1)
 
 _NEW_IN_6_2 = ("blmove", "copy", "geosearchstore", "lmove", "zdiffstore", "zrangestore")
 """Writes that Redis 6.0 does not know, and that a master does not translate for its replicas."""
+_NEW_IN_VALKEY_9_2 = ("phmset", "phset")
+"""The writes that make a path hash, which no older RDB format can store either."""
+
+_FIXED_PATCH = {(7, 2): 17, (8, 0): 14, (8, 1): 13, (9, 0): 9, (9, 1): 5, (9, 2): 2}
+"""The first release of each Valkey with the fix for CVE-2026-125944."""
 
 
 class Server(Protocol):
@@ -104,6 +118,8 @@ def skipped_commands(replica: Server, master: Server, in_use: Collection[str]) -
     knows_hsetex = replica.version >= ((8, 0, 0) if replica.product == "redis" else (9, 0, 0))
     if sends_hsetex and not knows_hsetex and "hincrbyfloat" in in_use:
         found.append("HINCRBYFLOAT")
+    if master.product == "valkey" and (replica.product != "valkey" or replica.version < (9, 2, 0)):
+        found += [name.upper() for name in _NEW_IN_VALKEY_9_2 if name in in_use]
     return found
 
 
@@ -116,6 +132,18 @@ def is_older(node: Server, other: Server) -> bool:
     if node.product == other.product:
         return node.version[:2] < other.version[:2]
     return _has_own_format(other) or can_copy(node, other) is False
+
+
+def needs_direct_hellos(product: str, version: tuple[int, int, int]) -> bool:
+    """Return whether a Sentinel distrusts a hello about a new master that comes through a node instead of from a peer."""
+    return product == "valkey" and version[2] >= _FIXED_PATCH.get(version[:2], 0)
+
+
+def match_master(name: object, replica: Server, master: Server) -> str:
+    """Tell the user to give an older replica the master's version. A change of product is no upgrade."""
+    if replica.product == master.product:
+        return f"Upgrade {name} to the master's version"
+    return f"Give {name} the master's product and version"
 
 
 def _has_own_format(server: Server) -> bool:

@@ -42,13 +42,15 @@ class Arrivals:
         master: The new master.
         rows: The old master's ``CLIENT LIST`` from before the switchover.
         libraries: The option ``client_libraries``.
+        by_library: Whether both masters show a connection's library, or neither does.
     """
 
-    def __init__(self, master: Address, rows: Sequence[ClientRow], libraries: Sequence[str] = ()) -> None:
+    def __init__(
+        self, master: Address, rows: Sequence[ClientRow], libraries: Sequence[str] = (), by_library: bool = True
+    ) -> None:
         self.master = master
         self.is_cheap = len(rows) <= MOST_LISTED_AGAIN
-        # In a rolling upgrade, only the new master may show libraries.
-        self._by_library = any(row.library for row in rows)
+        self._by_library = by_library and any(row.library for row in rows)
         self._writers = [row for row in writers(rows, MAY_WRITE) if row.idle_s <= RECENT_WRITE_S or row.is_blocked]
         named = {row.id: row for row in with_libraries(rows, libraries)}
         # The libraries that the demotion closes reconnect at once. Others may do so only for their next command.

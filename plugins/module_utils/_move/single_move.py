@@ -18,7 +18,6 @@ from .._model.address import Address
 from .._model.errors import FailoverError, ServerError, failure
 from .._model.outcome import Outcome
 from .._model.request import failback, understood
-from .._model.snapshot import runs_older_version
 from .._model.strategy import Strategy
 from .._plan.plan import Action, Plan
 from .._state.node_state import is_loading
@@ -169,8 +168,8 @@ def _end(run: Run, may_fail_back: bool = True) -> list[dict[str, Any]]:
 def failback_of(run: Run, new_master: Address | None) -> str | None:
     """Return the command line with which the user can fail back to the old master.
 
-    Return ``None`` if the master did not change, if either master is unknown, or if a failback could lose writes, for
-    example because the old master runs an older version. The command waives the differences that the old master had
+    Return ``None`` if the master did not change, if either master is unknown, or if a failback would be refused or
+    could lose writes, as to an older version. The command waives the differences that the old master had
     all along.
 
     If no node could rewrite its file, the failback does not try to: the files still have the roles that it restores.
@@ -180,9 +179,8 @@ def failback_of(run: Run, new_master: Address | None) -> str | None:
     if old_master is None or new_master is None or run.same_now(old_master, new_master):
         return None
     needs = foresee_failback(run.snapshot, old_master, new_master)
-    if needs.loss:
-        run.note(needs.loss)
-    if needs.loss or runs_older_version(run.snapshot, old_master, new_master):
+    if needs.obstacle:
+        run.note(needs.obstacle)
         return None
     options = run.pool.options
     request = replace(run.request, waivers=tuple(dict.fromkeys((*run.request.waivers, *needs.waivers))))

@@ -39,6 +39,7 @@ from .._state.eligibility import (
     skipped_writes,
 )
 from .._state.hosts import require_known_hosts
+from .._state.markers import own_priority
 from .leader import eligible_leaders
 from .preference import preference_notes, shared_zone
 from .ranking import best_suited, may_lack_aof, must_await_aof, obstacles
@@ -167,6 +168,7 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsub
             *aof_warnings,
             *worse_warnings,
             *_risks_to_data(snapshot, old_master, compared[target.address]),
+            *_without_successor(snapshot, old_master, target.address, eligibility),
             *_notes_on(compared[target.address]),
         ),
         # The priority of a hidden replica cannot be raised, so it has to be waited for.
@@ -200,8 +202,24 @@ def _risks_to_data(snapshot: Snapshot, old_master: Address, target: Comparison) 
         yield warning(target.early_expiry)
     if skipped := skipped_writes(replica):
         yield f"{target.address} may lack writes: {skipped}"
-    if loss := foresee_failback(snapshot, old_master, target.address).loss:
-        yield loss
+    if obstacle := foresee_failback(snapshot, old_master, target.address).obstacle:
+        yield obstacle
+
+
+def _without_successor(
+    snapshot: Snapshot, old_master: Address, target: Address, replicas: list[Eligibility]
+) -> list[str]:
+    """Warn if every other node has ``replica-priority 0``, as at the end of a migration."""
+    others = [it for it in replicas if it.address != target]
+    if own_priority(snapshot.node(old_master)) != 0 or any(it.priority for it in others):
+        return []
+    return [
+        warning(
+            f"no node can replace {target} if it fails: replica-priority is 0 on"
+            f" {joined([old_master, *(it.address for it in others)])}.",
+            "Add a replica, or give one of these nodes another replica-priority.",
+        )
+    ]
 
 
 def _aof_notes(

@@ -14,10 +14,11 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from .._model.abridged import abridged
+from .._model.address import Address
 from .._model.identity import own_nodes
 from .._model.libraries import ACTIVE_S, PROXY_DELAY, Closed, Library, library_name, library_of, parse_library_rules
 from .._model.notes import warning
-from .._model.refusals import may_write
+from .._model.refusals import clients_in_words, may_write
 from .._model.release import Release
 from .._model.replies import ClientRow
 from .._model.snapshot import NodeView, Snapshot
@@ -36,6 +37,10 @@ HANDSHAKE_COMMANDS = frozenset({"NULL", "auth", "ping", "info", "role", "replcon
 
 Health checks send them too, as do Sentinels and replicas while connecting.
 """
+_MONITORING = frozenset({"client", "cluster", "command", "config", "dbsize", "hello", "latency", "memory", "slowlog"})
+_STAYS_ON_SOCKET = (
+    "stays on the old master, where every write fails, unless it is a proxy whose clients follow the master"
+)
 _REDISSON_LOCK_COMMANDS = frozenset({"hexists", "hincrby", "pexpire", "wait"})
 """The commands that Redisson's locks run. Redisson sets no ``lib-name``, so it is detected by these."""
 _REDISSON_POOL = 24
@@ -109,6 +114,8 @@ def _client_group(host: str, user: str, library: str, rows: Sequence[ClientRow],
 
 
 def _expected_errors(rows: Sequence[ClientRow], release: Release, fence_refuses: bool, has_proxy: bool) -> str:
+    if "U" in rows[0].flags:
+        return _STAYS_ON_SOCKET
     library = library_of(rows[0]) if rows[0].library else _UNKNOWN_LIBRARY_BEHAVIOR
     if fence_refuses:
         library = replace(library, sees=_WRITES_REFUSED_MESSAGE)
@@ -134,6 +141,7 @@ def with_arrivals(
     arrived: Iterable[ClientRow],
     stayed: Iterable[ClientRow],
     refused: Iterable[ClientRow],
+    by_library: bool = True,
 ) -> tuple[ClientGroup, ...]:
     """Set ``reached_new_master`` for each group of clients, from the connections seen after the switchover.
 
@@ -142,15 +150,17 @@ def with_arrivals(
         arrived: The connections opened to the new master during the run. Older ones may just be replica readers.
         stayed: The connections still open on the old master. They may be replica readers, or fail on their next write.
         refused: The connections whose writes the old master still refuses.
+        by_library: Whether both masters show a connection's library, or neither does.
     """
+    width = 3 if by_library else 2
+    seen = {group_key(row)[:width] for row in arrived if row.is_application and row.command not in HANDSHAKE_COMMANDS}
+    keys = {group: (group.host, group.user, group.library) for group in groups}
     reached: dict[tuple[str, str, str], bool | None] = {
-        **{group_key(row): True for row in arrived if row.is_application and row.command not in HANDSHAKE_COMMANDS},
+        **{key: True for key in keys.values() if key[:width] in seen},
         **{group_key(row): None for row in stayed if may_write(row)},
         **{group_key(row): False for row in refused},
     }
-    return tuple(
-        replace(group, reached_new_master=reached.get((group.host, group.user, group.library))) for group in groups
-    )
+    return tuple(replace(group, reached_new_master=reached.get(key)) for group, key in keys.items())
 
 
 def unmatched_entry_warnings(master: NodeView | None, entries: Sequence[str]) -> Iterator[str]:
@@ -204,6 +214,17 @@ def duplicate_write_warnings(rows: Sequence[ClientRow]) -> Iterator[str]:
             f"node-redis on {_truncated_host_list(hosts)} can apply pipelined writes twice, above all with large"
             " pipelines on a slow link. Make those writes idempotent, or pause them during the switchover"
             " (docs/reference/clients.md)"
+        )
+
+
+def socket_warnings(master: Address, rows: Sequence[ClientRow]) -> Iterator[str]:
+    """Warn of applications on the master's Unix socket. An exporter belongs there, and only monitors."""
+    harmless = HANDSHAKE_COMMANDS | _MONITORING
+    if local := [it for it in rows if "U" in it.flags and it.command.partition("|")[0] not in harmless]:
+        yield warning(
+            f"{master} has clients on its Unix socket ({clients_in_words(local)}). They stay on that node, so their"
+            " writes will fail after the switchover, unless they are a proxy whose clients follow the master.",
+            "Let each application that writes find the master through Sentinel.",
         )
 
 

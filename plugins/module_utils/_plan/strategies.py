@@ -51,6 +51,7 @@ from .clients import (
     framework_notes,
     may_have_proxy,
     rows_of,
+    socket_warnings,
     unmatched_entry_warnings,
 )
 from .fence import FenceKind, fence_budget_ms, fence_kind, lease_ms
@@ -111,9 +112,12 @@ def _with_clients(move: Move, plan: Plan) -> Plan:
     master = move.snapshot.node(move.old_master)
     rows = with_libraries(rows_of(master), move.request.client_libraries)
     unmatched = unmatched_entry_warnings(master, move.request.client_libraries)
-    plan = replace(
-        plan, notes=(*plan.notes, *unmatched, *duplicate_write_warnings(rows), *backup_warnings(move.snapshot))
+    warnings = (
+        *duplicate_write_warnings(rows),
+        *socket_warnings(move.old_master, rows),
+        *backup_warnings(move.snapshot),
     )
+    plan = replace(plan, notes=(*plan.notes, *unmatched, *warnings))
     if plan.strategy != Strategy.FENCED:
         return replace(plan, clients=client_groups(rows, None))
     pause_ms = min(plan.lease_ms, plan.fence_budget_ms) if plan.fence == FenceKind.PAUSE else 0

@@ -91,10 +91,11 @@ def _closed(snapshot: Snapshot, candidate: Address, leader: Address, unsubscribe
 
     Return an empty string if it could. The announcement is a hello message, which every reachable Sentinel must get.
     """
-    if leader in unsubscribed:
-        return (
-            f"the module could not subscribe to the events of Sentinel {leader}, so it cannot read the epoch of a"
-            " failover"
-        )
     routes = routes_to(snapshot, candidate, leader)
-    return next((route.message for route in routes.values() if isinstance(route, NoRoute)), "")
+    closed = next((route.message for route in routes.values() if isinstance(route, NoRoute)), "")
+    if leader not in unsubscribed:
+        return closed
+    return (
+        f"the module could not subscribe to the events of Sentinel {leader}, so it cannot read the epoch of a failover"
+        + (closed and f"; and {closed}")
+    )

@@ -19,7 +19,7 @@ from .._model.finding import critical, refuse
 from .._model.hold import hold_of, is_held, is_held_as_diverged
 from .._model.snapshot import NodeView, Snapshot, is_loopback
 from .._model.wording import joined, with_verb
-from .._state.access import access_check
+from .._state.access import access_check, node_check, successor_of_busy
 from .._state.commands import command_checks, is_out_of_memory
 from .._state.deployment_state import Situation, deployment_state
 from .._state.lost_master import may_still_take_writes
@@ -132,7 +132,9 @@ def require_inspectable_nodes(snapshot: Snapshot, members: Members) -> None:
     if alive := [
         node for node in members.silent if node_state(snapshot, node.address).condition == Condition.NO_ACCESS
     ]:
-        raise refuse([access_check(node) for node in alive])
+        raise refuse(
+            [node_check(snapshot, node) if successor_of_busy(snapshot, node) else access_check(node) for node in alive]
+        )
     if heard := why_still_alive(snapshot, members):
         raise failure("master_heard", heard)
     if later := [node.address for node in members.answering if is_held(node) and hold_of(node) is None]:

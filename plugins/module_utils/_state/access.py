@@ -26,7 +26,7 @@ from .._model.hints import (
 from .._model.identity import is_name
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .._model.wording import NODE, SENTINEL, joined
-from .node_state import heard_by, is_unlinked_since_start
+from .node_state import heard_by, is_loading, is_unlinked_since_start
 
 LOAD_CERTIFICATE = (
     "To load the renewed file, send each node CONFIG SET tls-cert-file PATH, even if the "
@@ -112,6 +112,11 @@ ANNOUNCE_SENTINEL = (
     "If a Sentinel is listed at an address where it does not listen, set sentinel announce-ip or bind-source-addr in"
     " its file, and restart it."
 )
+_END_SCRIPT = (
+    "It is stuck in a script, and {master} has replaced it. Send it SCRIPT KILL, or FUNCTION KILL if its answer says so."
+    " If that answers UNKILLABLE, add `replicaof {master.host} {master.port}` to its configuration, send it SHUTDOWN"
+    " NOSAVE, and start it as a replica. Writes that only it has are lost either way."
+)
 _OR_FORGET_IT = f"If it is gone for good, let the Sentinels forget it: {FORGET}."
 _MAY_BE_NEWER = (
     "Do not start it yet: it may have newer data than the master, which shows no replication link since its own start."
@@ -163,6 +168,16 @@ def may_be_master(snapshot: Snapshot, address: Address) -> bool:
     return snapshot.master_address is None or snapshot.same(address, snapshot.master_address)
 
 
+def successor_of_busy(snapshot: Snapshot, node: NodeView) -> Address | None:
+    """Return the working master that has replaced a node which is still busy with a script, or else ``None``."""
+    master = snapshot.node(snapshot.master_address)
+    if node.error_kind != ErrorKind.BUSY or master is None or not master.is_master or is_loading(master):
+        return None
+    # A replica of that master may only be running one of its scripts, which has ended there.
+    has_followed = any(snapshot.same(row.master, master.address) for _view, row in snapshot.rows(node.address))
+    return None if has_followed else snapshot.master_address
+
+
 def node_check(snapshot: Snapshot, node: NodeView) -> Check:
     """Return the critical finding for a node that could not be queried, with a remedy that suits its role.
 
@@ -170,6 +185,8 @@ def node_check(snapshot: Snapshot, node: NodeView) -> Check:
     from it and lose the newer writes.
     """
     check = access_check(node)
+    if master := successor_of_busy(snapshot, node):
+        return replace(check, remedy=_END_SCRIPT.format(master=snapshot.for_other_hosts(master)))
     if check.name == "node_auth" and node.error_kind == ErrorKind.OTHER and len(snapshot.master_hosts) > 1:
         return replace(check, remedy=f"{check.remedy} {_ONE_LOGIN}")
     is_running_with_tls = may_need_tls(node) and heard_by(snapshot, node.address)

@@ -14,6 +14,7 @@ from dataclasses import dataclass, replace
 from .._model.address import Address
 from .._model.condition import DENIES_ACCESS, Condition
 from .._model.error_table import ERRORS
+from .._model.errors import ErrorKind
 from .._model.identity import foreign_nodes, unlisted_replicas
 from .._model.replies import NEVER_MS, MasterEntry, ReplicaEntry
 from .._model.snapshot import NodeView, Snapshot
@@ -134,7 +135,10 @@ def reason_remedy(snapshot: Snapshot, address: Address, code: str, max_lag_bytes
     state = node_state(snapshot, address, max_lag_bytes)
     if code == "target_down" and (remedy := protected_mode_remedy(snapshot, address)):
         return remedy
-    return (node_remedy(snapshot, state) if _SHOWN_AS.get(state.condition) == code else "") or ERRORS[code].remedy
+    is_busy = code == "target_down" and any(it.error_kind == ErrorKind.BUSY for it in [snapshot.node(address)] if it)
+    return (node_remedy(snapshot, state) if is_busy or _SHOWN_AS.get(state.condition) == code else "") or ERRORS[
+        code
+    ].remedy
 
 
 def assess_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Eligibility]:

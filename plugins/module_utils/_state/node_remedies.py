@@ -45,7 +45,7 @@ _REMEDIES = {
     Condition.CONNECTING: _NO_LINK,
     Condition.LINK_DOWN: _NO_LINK,
     Condition.CANNOT_LOG_IN: "Send it CONFIG SET masterauth (and masteruser) with the master's login, and {save}.",
-    Condition.CANNOT_READ_FORMAT: "Upgrade it to the master's version.",
+    Condition.CANNOT_READ_FORMAT: "Give it the master's product and version.",
     Condition.FOLLOWS_ANOTHER: (
         "Sentinel normally repoints it after failover-timeout, which erases any writes that only it has. If you need"
         " none of those, you can send it REPLICAOF {master} and {save}."

@@ -19,8 +19,7 @@ from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import is_foreign, is_unresolved, may_follow_our_node, written_apart
 from .._model.profile import keys_by_database
 from .._model.replies import AttachedReplica, Replication
-from .._model.snapshot import NodeView, SentinelView, Snapshot, lag_bytes, once_per_snapshot
-from .._model.versions import can_copy
+from .._model.snapshot import NodeView, SentinelView, Snapshot, cannot_load, lag_bytes, once_per_snapshot
 
 DEFAULT_MAX_LAG_BYTES = 10 * 1024 * 1024
 DEAD_AFTER_MS = 3_000
@@ -347,7 +346,7 @@ def _state_if_incompatible(snapshot: Snapshot, node: NodeView, replication: Repl
     is_reported = snapshot.same(replication.master, snapshot.master_address)
     if master is None or not (is_reported and master.is_master) or is_loading(master):
         return None
-    if can_copy(node, master) is not False:
+    if not cannot_load(node, master):
         return None
     if replication.link_up or (is_loading(node) and not replication.sync_in_progress):
         return None

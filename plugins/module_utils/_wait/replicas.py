@@ -20,7 +20,7 @@ from .._model.finding import CRITICAL, Check
 from .._model.hold import is_held_as_diverged
 from .._model.identity import own_nodes
 from .._model.snapshot import SentinelView, Snapshot
-from .._state.access import STALLED_SENTINEL
+from .._state.access import STALLED_SENTINEL, successor_of_busy
 from .._state.deployment_state import Situation, deployment_state
 from .._state.node_remedies import node_remedy
 from .._state.node_state import SILENT, WITHOUT_LINK, NodeState, node_state
@@ -133,7 +133,8 @@ def replication_progress(snapshot: Snapshot, max_lag_bytes: int, excused: Collec
         pardoned = {snapshot.identity(one) for one in excused}
         for node in own_nodes(snapshot):
             if not snapshot.same(node.address, address):
-                is_excused = snapshot.identity(node.address) in pardoned or is_held_as_diverged(node)
+                needs_operator = is_held_as_diverged(node) or successor_of_busy(snapshot, node) is not None
+                is_excused = snapshot.identity(node.address) in pardoned or needs_operator
                 state = node_state(snapshot, node.address, max_lag_bytes)
                 followers.append(Follower(state, "" if state.in_sync else node_remedy(snapshot, state), is_excused))
     unsettled += [

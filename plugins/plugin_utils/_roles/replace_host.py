@@ -86,7 +86,7 @@ def _planned_steps(plan: Replacement, options: Result) -> list[str]:
     steps += [f"{node['master_name']}: attach {node['new']}, and compare it with the master." for node in nodes]
     if masters := ", ".join(node["master_name"] for node in nodes if node["is_master"]):
         stay = (
-            f", but not to {', '.join(plan.avoid)}: nodes with an older version may be unable to replicate from there"
+            f", but not to {', '.join(plan.avoid)}: nodes with an older version could not safely replicate from there"
             if plan.avoid
             else ""
         )

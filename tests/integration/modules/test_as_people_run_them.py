@@ -321,7 +321,7 @@ def test_redis_5_master_is_refused_by_default_but_upgradable_with_plain_strategy
         assert all(it in refused["remedy"] for it in ("stop every application", "strategy: plain", "accept_loss"))
         moved = ask(deployment, "failover", strategy="plain", accept_loss=True, timeout=10)
         said = f"{moved['msg']} {moved['notes']}"
-        assert moved["outcome"] == "switched" or f"Upgrade {old.address}: an older version" in said, said
+        assert moved["outcome"] == "switched" or f"{old.address} cannot read the new master" in said, said
         assert not re.search(r"\d{4,} s|([3-9]|\d\d) of the replicas", said), said
         old.restart(new)
         deployment.wait_ready(60)

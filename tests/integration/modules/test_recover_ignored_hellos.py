@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Sentinels that ignore or refuse the hello messages of a recovery, and the remedy that finishes it."""
+"""Sentinels that refuse the hello messages of a recovery, and the remedy that finishes it."""
 
 from __future__ import annotations
 
@@ -25,14 +25,6 @@ from lab.servers.queries import NAME, keys_of, reported_master, sentinel_master_
 
 PASSWORD = "Secret-0f-the-nodes"
 SETTINGS = re.compile(rf"^sentinel (?!known-|\S+-epoch|monitor)\S+ {NAME} .*", re.MULTILINE)
-
-
-class Deafness(TrafficHook):
-    """Turns each hello into one about an unknown master, which Sentinel accepts and ignores."""
-
-    def request(self, link: ProxiedConnection, data: bytes) -> bool:
-        link.to_server.pieces.append((0.0, data.replace(f",{NAME},".encode(), f",{NAME.upper()},".encode())))
-        return False
 
 
 class Refusal(TrafficHook):
@@ -116,7 +108,7 @@ def assert_remedy_finishes(
     running = [sentinel.address for sentinel in sentinels if sentinel.alive]
     login: dict[str, Any] = {"redis_password": PASSWORD, "connect_timeout": 10}
     with LatencyProxy(running, 0) as proxy:
-        proxy.tap, login["address_map"] = spoiler or Deafness(), proxy.address_map
+        proxy.tap, login["address_map"] = spoiler or Refusal(b"127."), proxy.address_map
         consent = {"target": b.address, "accept_loss": True}
         result = run_module("recover", sentinels=running, master_name=NAME, **consent, **login)
         assert (result["outcome"], result["error"]) == ("incomplete", "recovery_unfinished"), result["msg"]
@@ -145,26 +137,25 @@ def assert_remedy_finishes(
 @pytest.mark.timeout(300)
 @on_every_version
 @pytest.mark.ci
-def test_remedy_for_ignored_hellos_finishes_recovery_and_keeps_sentinel_settings(spec: str) -> None:
+def test_remedy_for_refused_hellos_finishes_recovery_and_keeps_sentinel_settings(spec: str) -> None:
     with with_password(spec) as deployment:
         assert ("SENTINEL MONITOR" in assert_remedy_finishes(deployment)["remedy"]) is (spec != "redis-6.2")
 
 
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize("option", ["notification-script", "client-reconfig-script"])
-def test_remedy_for_ignored_hellos_avoids_sentinel_remove_when_scripts_are_configured(option: str) -> None:
+def test_remedy_for_refused_hellos_avoids_sentinel_remove_when_scripts_are_configured(option: str) -> None:
     with with_password(None, f"sentinel {option} {{name}} {shutil.which('true')}") as deployment:
         assert "SENTINEL REMOVE" not in assert_remedy_finishes(deployment)["remedy"]
 
 
 @pytest.mark.timeout(300)
-@pytest.mark.parametrize("start", [b"", b"127."], ids=["every message", "only real hellos"])
-def test_same_steps_finish_recovery_if_sentinels_refuse_hellos_for_another_reason_than_their_acl(start: bytes) -> None:
+def test_plan_warns_and_same_steps_finish_recovery_if_sentinels_refuse_every_message() -> None:
     with with_password(None) as deployment:
-        result = assert_remedy_finishes(deployment, spoiler=Refusal(start))
+        result = assert_remedy_finishes(deployment, spoiler=Refusal(b""))
     assert "answered 'Only HELLO messages are accepted" in result["msg"]
     assert "+publish" not in result["remedy"]
-    assert ("refuses PUBLISH" in str(result["notes"])) is (start == b"")
+    assert "refuses PUBLISH" in str(result["notes"])
 
 
 @pytest.mark.timeout(400)

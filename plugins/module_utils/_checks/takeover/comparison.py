@@ -17,8 +17,9 @@ from ..._model.address import Address
 from ..._model.finding import CRITICAL, WARNING, Check, not_known, ok
 from ..._model.hints import ACCEPT_LOSS, WAIVE
 from ..._model.hold import is_held
-from ..._model.snapshot import Snapshot
+from ..._model.snapshot import NodeView, Snapshot, cannot_load, runs_older_version
 from ..._state.eligibility import assess_replicas
+from ..._state.markers import own_priority
 from ..._state.next_commands import instead_of_announcing
 from ..clocks import compare_clocks, early_expiry
 from ..context import CheckContext, once_per_context
@@ -30,6 +31,8 @@ from .modules import MODULES, compare_modules
 from .replication import REPLICATION, compare_replication
 from .settings import SETTINGS, compare_settings
 from .users import USERS, compare_users
+
+NO_FAILBACK = "no failback is offered, because"
 
 
 class Aspect(NamedTuple):
@@ -166,26 +169,38 @@ class Failback(NamedTuple):
 
     Attributes:
         waivers: The checks that it must waive.
-        loss: Why it would need ``accept_loss``; empty if it would not.
+        obstacle: A note that says why none is offered; empty if one is.
     """
 
     waivers: tuple[str, ...] = ()
-    loss: str = ""
+    obstacle: str = ""
 
 
 def foresee_failback(snapshot: Snapshot, old_master: Address | None, new_master: Address) -> Failback:
     """Compare two nodes as they will be after a switchover, when the data and the clients are on ``new_master``."""
     old, new = snapshot.node(old_master), snapshot.node(new_master)
-    if old is None or new is None or old.profile is None or new.profile is None:
+    if old is None or new is None:
         return Failback()
+    why = _why_one_way(snapshot, old, new)
+    if old.profile is None or new.profile is None:
+        return Failback((), why and f"{NO_FAILBACK} {why}")
     own = new.profile
     profile = replace(old.profile, settings=own.settings, users=own.users, roles=own.roles, modules=own.modules)
     found = _compare(Pair(replace(new, info=old.info), old, profile, old.profile))
-    lost = described(found.at_least(Weight.LOSS))
+    if not why and (lost := described(found.at_least(Weight.LOSS))):
+        why = f"it would need accept_loss: {old.address} would differ in {lost}"
     return Failback(
         tuple(rows[0].check for rows in by_check([it for it in found.differences if it.weight == Weight.CRITICAL])),
-        lost and f"no failback is offered, because it would need accept_loss: {old.address} would differ in {lost}",
+        why and f"{NO_FAILBACK} {why}",
     )
+
+
+def _why_one_way(snapshot: Snapshot, old: NodeView, new: NodeView) -> str:
+    if runs_older_version(snapshot, old.address, new.address):
+        effect = "cannot load the data of" if cannot_load(old, new) else "skips any command that it does not know from"
+        when = " in a full resync" if cannot_load(old, new) else ""
+        return f"{old.address} runs {old.program}, which {effect} {new.program}{when}"
+    return f"{old.address} has replica-priority 0" if own_priority(old) == 0 else ""
 
 
 def _compare(pair: Pair) -> Comparison:

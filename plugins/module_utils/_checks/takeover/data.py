@@ -15,7 +15,7 @@ from collections.abc import Iterator
 
 from ..._model.profile import keys_by_database
 from ..._model.snapshot import NodeView
-from ..._model.versions import skipped_commands
+from ..._model.versions import match_master, skipped_commands
 from ..._model.wording import joined
 from ..._state.eligibility import NEARLY_FULL, NO_EVICTION, outgrows_its_limit, own_memory_bytes
 from ..._state.saving import how_to_save
@@ -63,7 +63,7 @@ def _version_differences(pair: Pair) -> Iterator[Difference]:
             pair.master.program,
             pair.replica.program,
             f"the replica skips every {', '.join(skipped)} of this master, and any such writes would be lost",
-            f"Upgrade {pair.replica.address} to the master's version, and {COPY_AGAIN}.",
+            f"{match_master(pair.replica.address, pair.replica, pair.master)}, and {COPY_AGAIN}.",
         )
 
 
@@ -71,7 +71,8 @@ def _skipped_commands(pair: Pair) -> Iterator[Difference]:
     """Report commands that failed on the replica. The count includes those before its last full resync."""
     address = pair.replica.address
     if count := counter(pair.replica, "unexpected_error_replies"):
-        cause = "Upgrade it to the master's version" if pair.replica.older_than(pair.master) else "Fix that cause"
+        is_older = pair.replica.older_than(pair.master)
+        cause = match_master("it", pair.replica, pair.master) if is_older else "Fix that cause"
         yield Difference(
             DATA,
             Weight.LOSS,

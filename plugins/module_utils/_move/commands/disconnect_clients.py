@@ -175,7 +175,8 @@ def _watch_for_reconnects(run: Run, client: Client, rows: Sequence[ClientRow], w
         wait_s = QUIET_S
     watched = accepted if sending or publishers else ()
     master = run.record.new_master
-    arrivals = Arrivals(master, run.clients, run.request.client_libraries) if master else None
+    by_library = _show_libraries_alike(run, client.address, master)
+    arrivals = Arrivals(master, run.clients, run.request.client_libraries, by_library) if master else None
     run.stranded = Stranded(
         client.address, run.clock, refusals, wait_s, run.request.timeout_s, watched, publishers, arrivals
     )
@@ -241,8 +242,13 @@ def record_client_arrivals(run: Run, old_master: Address, master: Address) -> No
     # The ids of connections grow, and the run's own is as old as the run at most.
     arrived = [row for row in rows if row.id > own_id]
     refused = [*run.refused_clients, *writers(stayed), *senders(stayed, PUBLISHING)]
-    named = (with_libraries(found, run.request.client_libraries) for found in (arrived, stayed, refused))
-    run.record.clients_seen(with_arrivals(run.record.clients, *named))
+    new, old, stuck = (with_libraries(found, run.request.client_libraries) for found in (arrived, stayed, refused))
+    by_library = _show_libraries_alike(run, old_master, master)
+    run.record.clients_seen(with_arrivals(run.record.clients, new, old, stuck, by_library))
+
+
+def _show_libraries_alike(run: Run, *masters: Address | None) -> bool:
+    return len({it.shows_libraries for it in map(run.snapshot.node, masters) if it}) == 1
 
 
 def _wait_until_safe_to_close(run: Run, client: Client) -> list[ClientRow]:

@@ -35,8 +35,8 @@ def record_promotion(run: Run, promotion: Promotion, demotion: Demotion | None) 
         return
     if runs_older_version(run.snapshot, promotion.master, record.old_master):
         record.deny_lossless(
-            f"{promotion.master} runs an older version than {record.old_master}:"
-            " a replica silently skips commands that it does not know"
+            f"{promotion.master} runs a version that may not know every command of {record.old_master},"
+            " and a replica silently skips such commands"
         )
     elif skipped := skipped_writes(run.snapshot.node(promotion.master)):
         record.deny_lossless(f"{promotion.master} may lack writes: as a replica {skipped}")

@@ -16,8 +16,7 @@ from ..._model.condition import Condition
 from ..._model.errors import ServerError
 from ..._model.identity import is_name
 from ..._model.replies import MasterEntry, Replication, parse_info
-from ..._model.snapshot import NodeView
-from ..._model.versions import can_copy
+from ..._model.snapshot import NodeView, cannot_load
 from ..._state.node_remedies import full_resync_advice, when_repointed
 from ..._state.node_state import DEAD_AFTER_MS, heard_by, is_loading, node_state
 from ..context import Run
@@ -243,8 +242,8 @@ def was_down(run: Run, address: Address) -> bool:
 
 def _full_resync_advice(run: Run, master: Address, waiting: NodeStates) -> str:
     new_master, replicas = run.snapshot.node(master), filter(None, map(run.snapshot.node, waiting.wanted))
-    if too_old := [str(it.address) for it in replicas if new_master and can_copy(it, new_master) is False]:
-        return f"Upgrade {', '.join(too_old)}: an older version cannot read the new master's data"
+    if new_master and (unable := [str(it.address) for it in replicas if cannot_load(it, new_master)]):
+        return f"{', '.join(unable)} cannot read the new master's data. Run {new_master.program} there"
     return full_resync_advice(waiting.of_master)
 
 

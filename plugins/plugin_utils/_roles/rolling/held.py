@@ -25,6 +25,7 @@ class Held:
         file: Its dump file, as its process ``pid`` sees it. ``saved_s`` is the time of the save.
         copy: The copy of that file, as ``HOST:FILE``.
         fault: Why it stays held.
+        unsaved: Why its release could not be written into its configuration file.
     """
 
     node: str
@@ -35,6 +36,7 @@ class Held:
     saved_s: int
     copy: str
     fault: str
+    unsaved: str = ""
 
 
 def question(look: Look, held: Held) -> dict[str, Any]:
@@ -59,6 +61,11 @@ def message(held: Sequence[Held]) -> str:
 
 
 def _outcome(held: Held) -> str:
+    if held.unsaved:
+        return (
+            f"Its data are kept in {held.copy}, and it is released. But CONFIG REWRITE has failed ({held.unsaved}), so"
+            " a restart can hold it again. Correct that, and send it CONFIG REWRITE."
+        )
     if not held.fault:
         return f"Its data are kept in {held.copy}, and it may resync now."
     failed = f"are kept in {held.copy}, but it could not be released" if held.copy else "could not be kept in a file"

@@ -91,7 +91,8 @@ def _end_holds(turn: Turn) -> None:
         asked = {**turn.role_options("rewrite_config"), "_holds": {"run_ids": run_ids}}
         ended = turn.run_module("wait_for_servers", asked)
         faults = ended.get("faults") or dict.fromkeys(run_ids, parse(TaskResult, ended).reason)
-        nodes = [replace(it, fault=faults.get(it.node, it.fault)) for it in nodes]
+        unsaved = ended.get("unsaved") or {}
+        nodes = [replace(it, fault=faults.get(it.node, it.fault), unsaved=unsaved.get(it.node, "")) for it in nodes]
     is_outdated = progress.failure.startswith(tuple(it.cause for it in nodes))
     earlier = "" if is_outdated else f"{progress.failure.strip().rstrip('.')}. "
     progress.failure = earlier + held.message(nodes)

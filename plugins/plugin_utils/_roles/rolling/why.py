@@ -24,6 +24,17 @@ from .held import Held
 from .look import Look, Server
 
 _TIMEOUT = " If it needs longer to load its data, raise TimeoutStartSec in that unit."
+_OF_NEW_VERSIONS = {
+    "-tls-identity-mismatch": (
+        "refuses certificates that lack a server's address, as Sentinel does from Redis 8.12 on. Add the addresses, or "
+        "put `sentinel tls-verify-hostnames no` into its file."
+    ),
+    "Sentinel config dir ": (
+        "may not write to the folder of its file, and from Valkey 9.2 on a Sentinel then does not start. Check the "
+        "folder's owner, and ReadWritePaths in its unit. In a container, mount the folder instead of the single file."
+    ),
+}
+"""What a server logs -> why that stops it only after an upgrade, and the remedy."""
 
 
 @dataclass(frozen=True)
@@ -143,6 +154,7 @@ def _cause(server: Server, service: str, seen: Seen) -> str:
         sentences.append(
             f"{server.address} ignores its requirepass, because it has an aclfile. Give the user default that password there."
         )
+    sentences += [f"{server.address} {text}" for sign, text in _OF_NEW_VERSIONS.items() if sign in " ".join(seen.said)]
     if seen.said:
         # The first line also serves as the report's headline.
         sentences.append("Its log says:" if sentences else f"{server.address} has logged errors:")

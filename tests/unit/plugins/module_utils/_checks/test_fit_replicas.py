@@ -203,8 +203,8 @@ CASES = [
     ),
     reserved(
         "newer",
-        "it runs valkey 9.1.2, the master redis 7.0.15",
-        "This is normal during an upgrade. Upgrade the older nodes soon: they may be unable to do a full resync from a newer version.",
+        "it runs valkey 9.1.2, the master redis 7.0.15, which cannot load this replica's data in a full resync",
+        "This is normal during an upgrade. Upgrade the older nodes soon: there is no failback from a newer version.",
         **own_reply(product="valkey", version=(9, 1, 2), compatible_version=(7, 2, 4)),
     ),
     reserved(

@@ -81,6 +81,20 @@ def test_cause_without_a_secret_stays_whole(line):
     assert shown(line) == [line]
 
 
+def test_refused_certificate_is_not_displaced_by_the_noise_of_redis_8_12():
+    cause = "-tls-identity-mismatch master mymaster 192.0.2.1 6379 #IP address mismatch"
+    handshake = "Error accepting a client connection: sslv3 alert bad certificate"
+    noise = [
+        line
+        for number in range(9)
+        for line in (
+            f"Event loop cycle off-CPU (starvation): took 15{number}us, 13us off-CPU, 0 commands",
+            f"{handshake} (addr=192.0.2.2:3000{number} laddr=192.0.2.1:26379)",
+        )
+    ]
+    assert shown(*map(warning, [cause, "-sdown master mymaster", *noise])) == [cause, handshake]
+
+
 def test_path_in_quotes_is_shown():
     assert shown("Can't chdir to '/var/lib/redis': No such file") == ["Can't chdir to /var/lib/redis: No such file"]
 

@@ -11,9 +11,10 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.clients import (
     client_groups,
     framework_notes,
+    socket_warnings,
     with_arrivals,
 )
-from unit.builders import master_node
+from unit.builders import OM, master_node
 
 WRITER = ClientRow(7, "", "10.7.0.1:5000", "app", "N", "set")
 
@@ -61,3 +62,14 @@ def test_client_group_counts_as_reconnected_only_after_leaving_old_master(
     both = [WRITER, WRITER._replace(user="other")]
     groups = with_arrivals(client_groups(both, None), both, stayed, refused)
     assert [group.reached_new_master for group in groups] == [reached, True]
+
+
+@pytest.mark.parametrize(("by_library", "reached"), [(False, True), (True, None)])
+def test_writer_is_recognized_although_only_the_new_master_shows_its_library(by_library, reached) -> None:
+    (group,) = with_arrivals(client_groups([WRITER], None), [WRITER._replace(library="redis-py")], [], [], by_library)
+    assert group.reached_new_master is reached
+
+
+@pytest.mark.parametrize(("flags", "command", "warns"), [("U", "get", 1), ("U", "config|get", 0), ("N", "set", 0)])
+def test_only_an_application_on_the_unix_socket_gets_a_warning(flags: str, command: str, warns: int) -> None:
+    assert len(list(socket_warnings(OM, [WRITER._replace(flags=flags, command=command)]))) == warns

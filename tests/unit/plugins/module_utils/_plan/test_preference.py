@@ -183,8 +183,8 @@ def test_aof_rewrite_is_ignored_without_appendonly_or_on_non_target_replica() ->
     assert (planned.new_master, about_aof(planned), about_aof(plan(rewriting(R), target=S))) == (R, [], [])
 
 
-@pytest.mark.parametrize(("version", "is_unknown"), [((8, 10, 1), False), ((9, 0, 0), True)])
+@pytest.mark.parametrize(("version", "is_unknown"), [((8, 12, 1), False), ((9, 0, 0), True)])
 def test_plan_warns_of_target_version_with_unknown_rdb_format(version: tuple[int, int, int], is_unknown: bool) -> None:
-    nodes = master_node(version=(8, 10, 0)), replica_node(R, version=version), replica_node(S, version=version)
+    nodes = master_node(version=(8, 12, 0)), replica_node(R, version=version), replica_node(S, version=version)
     text = f"warning: Redis 9.0.0 is newer than this collection knows, so {OM} may be unable to load its data"
     assert [note[: len(text)] for note in plan(*nodes).notes if "newer than" in note] == [text] * is_unknown

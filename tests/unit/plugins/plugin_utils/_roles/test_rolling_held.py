@@ -128,6 +128,11 @@ def test_host_is_asked_only_for_its_own_nodes_that_have_saved():
             {"failed": True, "msg": "gone"},
             "are kept in redis-1:/root/a.rdb, but it could not be released: gone",
         ),
+        (
+            [COPIED],
+            {"faults": {ADDRESS: ""}, "unsaved": {ADDRESS: "no room"}},
+            "are kept in redis-1:/root/a.rdb, and it is released. But CONFIG REWRITE has failed (no room), so a restart",
+        ),
         ([replace(HELD, fault="no room")], None, "could not be kept in a file: no room. So it stays held."),
         ([], None, "could not be kept in a file: its host could not be asked. So it stays held."),
     ],

@@ -38,6 +38,8 @@ def why(seen):
         ("state inactive/dead\nlistens yes", "", False, False),
         ("state active/running\nlistens yes", "", False, False),
         ("state active/running\nsaid a {{ b }}", "has logged errors:\n    a { { b }}", False, False),
+        ("said -tls-identity-mismatch master mymaster", "`sentinel tls-verify-hostnames no`", False, False),
+        ("said Sentinel config dir /etc/valkey is not writable", "from Valkey 9.2 on a Sentinel then", False, False),
         ("loses_password yes", "ignores its requirepass", False, False),
     ],
 )

@@ -591,8 +591,8 @@ def test_failback_waives_what_the_old_master_lacked_already_and_never_accepts_lo
     old: Node, new: Node, waivers: tuple[str, ...], loss: str
 ) -> None:
     needs = foresee_failback(deployment(old, new), OM, R)
-    assert (needs.waivers, bool(needs.loss)) == (waivers, bool(loss))
-    assert loss in needs.loss
+    assert (needs.waivers, bool(needs.obstacle)) == (waivers, bool(loss))
+    assert loss in needs.obstacle
 
 
 def test_too_small_maxmemory_is_seen_without_config_get() -> None:
