@@ -115,7 +115,8 @@ ANNOUNCE_SENTINEL = (
 _END_SCRIPT = (
     "It is stuck in a script, and {master} has replaced it. Send it SCRIPT KILL, or FUNCTION KILL if its answer says so."
     " If that answers UNKILLABLE, add `replicaof {master.host} {master.port}` to its configuration, send it SHUTDOWN"
-    " NOSAVE, and start it as a replica. Writes that only it has are lost either way."
+    " NOSAVE, and start it as a replica. Writes that only it has are lost either way. Check the address first:"
+    " never send that command to the new master."
 )
 _OR_FORGET_IT = f"If it is gone for good, let the Sentinels forget it: {FORGET}."
 _MAY_BE_NEWER = (
