@@ -1,19 +1,27 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A rolling maintenance of the last release is resumed by today's code, and each respects the other's lock."""
+"""Today's code finishes a run of the last release, respects its lock, and runs its example."""
 
 from __future__ import annotations
 
+import shutil
 import signal
 
 import pytest
+from integration.roles import test_own_play_killed as own
 from tools.surface import unpacked
 
+from lab import Deployment
 from lab.checkout import CHECKOUT, COLLECTIONS
+from lab.hosts.image import VALKEY_ON_DEBIAN_13
+from lab.hosts.network import Network
 from lab.hosts.site import Site
 from lab.hosts.slow_run import FAILOVER, SLOW_RUN, waiting_on_b
 from lab.releases.records import LAST_COMMIT
+from lab.runners.playbooks import Workspace
+from lab.servers.files import left_behind
+from lab.sites.example_site import ExampleSite
 
 RESTART = (
     "ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory -e rolling_maintenance_tasks=restart "
@@ -64,3 +72,46 @@ def test_lock_of_either_version_refuses_the_other(workspace, released, holder):
             status, output = site.type(f"{FAILOVER} -e target=redis-b", collections=second)
             assert (status, "a rolling maintenance is working on its host" in output) == (2, True), output
         assert run.result()[0] == 0, run.result()[1]
+
+
+def test_own_play_that_was_killed_in_its_switchover_is_finished_with_its_edits_and_no_mark_left(released):
+    with Workspace() as workspace, Deployment(host=own.HOSTS, down_after_ms=120_000) as deployment:
+        deployment.ask_every_second()
+        nodes, old = deployment.nodes(), deployment.master()
+        own.write_site(workspace, deployment)
+        for node in nodes:
+            node.config_path.write_text(f"{node.config_path.read_text()}\ntimeout 4711\n")
+        home = {"ANSIBLE_HOME": str(workspace.folder / "ansible")}
+        marks = workspace.folder / "ansible/redis_ha_copies"
+        with own.start_play(workspace, old, ANSIBLE_COLLECTIONS_PATH=str(released), PYTHONPATH="", **home) as process:
+            own.wait_while(lambda: own.is_unmoved(old), process)
+            own.kill(process)
+        assert len(list(marks.iterdir())) == len(nodes)
+
+        with own.start_play(workspace, old, **home) as rerun:
+            assert rerun.wait() == 0
+
+        deployment.wait_ready()
+        assert [own.saved_master(it) for it in nodes] == [deployment.master().address] * 3
+        assert ["\ntimeout 4711\n" in it.config_path.read_text() for it in nodes] == [True] * 3
+        assert (left_behind(deployment.folder), list(marks.iterdir())) == ([], [])
+
+
+@pytest.mark.timeout(1800)
+def test_copy_of_the_releases_example_still_works_and_todays_example_then_restarts_nothing(released):
+    hosts = ("redis-1", "redis-2", "redis-3")
+    with Workspace() as workspace, Network(VALKEY_ON_DEBIAN_13) as network:
+        site = ExampleSite(workspace, network, hosts, hosts, is_secure=False)
+
+        def take_plays(tree):
+            left_out = shutil.ignore_patterns("inventory")
+            shutil.copytree(tree / "examples", site.folder, ignore=left_out, dirs_exist_ok=True)
+
+        take_plays(released / "ansible_collections/redis_ha/sentinel")
+        with site.writer():
+            site.play("configure.yml")
+        assert site.running("maxmemory") == {str(2**30)}
+        before = site.processes()
+        take_plays(CHECKOUT)
+        site.play("configure.yml")
+        assert site.processes() == before

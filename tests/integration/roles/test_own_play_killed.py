@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import functools
 import json
 import os
 import re
@@ -54,28 +55,34 @@ def wait_while(condition, process):
         time.sleep(0.002)
 
 
+def write_site(workspace, deployment):
+    """Write the inventory and site.yml, and return its play."""
+    (workspace.folder / "hosts").write_text("".join(f"{it} ansible_connection=local\n" for it in HOSTS))
+    variables = {
+        "ansible_become": False,
+        "redis_ha_sentinels": deployment.sentinel_addresses,
+        "redis_ha_master_name": "mymaster",
+        **{f"failover_{it}": False for it in ("precheck", "postcheck", "report")},
+    }
+    task = {**ROLE, "vars": {"failover_avoid": ["{{ old }}"]}, "when": "inventory_hostname == old"}
+    play = {"hosts": "all", "gather_facts": False, "serial": 1, "vars": variables, "tasks": [task]}
+    (workspace.folder / "site.yml").write_text(json.dumps([play]))
+    return play
+
+
+def start_play(workspace, old, **environment):
+    command = ["ansible-playbook", "-i", "hosts", "site.yml", "-e", f"old={old.host}"]
+    environment = {**workspace.environment(), **environment}
+    return subprocess.Popen(command, env=environment, cwd=workspace.folder, stdin=subprocess.DEVNULL)
+
+
 @pytest.mark.timeout(1200)
 def test_rerun_after_a_kill_at_any_moment_leaves_the_edits_and_the_true_roles(workspace):
     # A kill can leave no master. The rerun must repair that before Sentinel does, also on a slow machine.
     with Deployment("redis-7.0", host=HOSTS, down_after_ms=120_000) as deployment:
         deployment.ask_every_second()
         nodes = deployment.nodes()
-        (workspace.folder / "hosts").write_text("".join(f"{it} ansible_connection=local\n" for it in HOSTS))
-        variables = {
-            "ansible_become": False,
-            "redis_ha_sentinels": deployment.sentinel_addresses,
-            "redis_ha_master_name": "mymaster",
-            **{f"failover_{it}": False for it in ("precheck", "postcheck", "report")},
-        }
-        task = {**ROLE, "vars": {"failover_avoid": ["{{ old }}"]}, "when": "inventory_hostname == old"}
-        play = {"hosts": "all", "gather_facts": False, "serial": 1, "vars": variables, "tasks": [task]}
-        (workspace.folder / "site.yml").write_text(json.dumps([play]))
-
-        def start(old):
-            command = ["ansible-playbook", "-i", "hosts", "site.yml", "-e", f"old={old.host}"]
-            return subprocess.Popen(
-                command, env=workspace.environment(), cwd=workspace.folder, stdin=subprocess.DEVNULL
-            )
+        play, start = write_site(workspace, deployment), functools.partial(start_play, workspace)
 
         def copies():
             return list(nodes[0].config_path.parent.glob("*.redis_ha_copy"))
