@@ -100,6 +100,7 @@ _SLOW_ON_HOSTS = tuple(
         "packages",
         "second_master",
         "second_run",
+        "site_yml",
         "templates",
         "two_runs",
         "units",
