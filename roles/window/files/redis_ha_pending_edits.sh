@@ -154,7 +154,7 @@ write_role() {
         set_lines "$ROLE" ''
     elif is_rewritten || ! is_read_only; then
         set_lines "$ROLE" "replicaof $master"
-    elif is_lendable && [ "$(lines "$ROLE" "$new" | tail -n 1)" != "replicaof $master" ]; then
+    elif is_lendable && [ "$(lines "$ROLE" "$new" | tail -n 1 | tr -d '"')" != "replicaof $master" ]; then
         [ -z "$(tail -c 1 "$new")" ] || echo >>"$new"
         printf '%s\n' "$LENT Delete this line and the next once the node is a replica." "REPLICAOF $master" >>"$new"
     fi

@@ -102,7 +102,8 @@ def servers_of(plan: Plan) -> Iterator[Servers]:
 
 def saved_master(node: Process) -> str:
     """Return the node that a node would follow after a restart; empty if it would be a master."""
-    lines = re.findall(r"^replicaof (\S+) (\d+)$", node.config_path.read_text(), re.MULTILINE)
+    # Valkey 9.2 quotes the host.
+    lines = re.findall(r'^replicaof "?([^\s"]+)"? (\d+)$', node.config_path.read_text(), re.MULTILINE)
     return ":".join(lines[-1]) if lines else ""
 
 

@@ -36,7 +36,11 @@ def disturbed(deployment: Deployment, actions: Mapping[str, Callable[[], object]
 
 
 def master_in_file(node: Process) -> str | None:
-    lines = [line.split() for line in node.config_path.read_text().splitlines() if line.startswith("replicaof ")]
+    lines = [
+        line.replace('"', "").split()
+        for line in node.config_path.read_text().splitlines()
+        if line.startswith("replicaof ")
+    ]
     return f"{lines[-1][1]}:{lines[-1][2]}" if lines else None
 
 

@@ -62,7 +62,10 @@ def test_switchover_under_load_loses_no_acknowledged_write(server: str) -> None:
             "it hears first, and most clients ask it first"
         )
         # The configuration files have the new roles, so that every node keeps its role after a restart.
-        assert f"replicaof {deployment.master().host} {deployment.master().port}" in old_master.config_path.read_text()
+        assert (
+            f"replicaof {deployment.master().host} {deployment.master().port}"
+            in old_master.config_path.read_text().replace('"', "")
+        )
         for node in deployment.nodes():
             assert node.client().config_get("replica-priority")["replica-priority"] == "100"
             assert "1000000" not in node.config_path.read_text()

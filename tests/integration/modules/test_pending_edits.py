@@ -39,7 +39,8 @@ def are_roles_saved(deployment: Deployment) -> bool:
     master = deployment.master()
     wanted = [[] if node is master else [f"replicaof {master.host} {master.port}"] for node in deployment.nodes()]
     return [
-        [line for line in text.splitlines() if line.startswith("replicaof ")] for text in files(deployment)
+        [line.replace('"', "") for line in text.splitlines() if line.startswith("replicaof ")]
+        for text in files(deployment)
     ] == wanted
 
 

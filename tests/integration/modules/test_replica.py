@@ -54,7 +54,7 @@ def test_replica_can_be_attached_removed_and_reattached_idempotently(server):
         assert new.command("GET", "key") == "value"
         assert priority(new) == 7
         assert all(new.address in listed_by_sentinel(it) for it in deployment.sentinels)
-        assert f"replicaof {master.host} {master.port}" in new.config_path.read_text()
+        assert f"replicaof {master.host} {master.port}" in new.config_path.read_text().replace('"', "")
         assert "replica-priority 7\n" in new.config_path.read_text()
         assert replica(deployment, new)["changed"] is False
         assert replica(deployment, master)["changed"] is False
@@ -67,7 +67,7 @@ def test_replica_can_be_attached_removed_and_reattached_idempotently(server):
         assert (new.command("GET", "key"), priority(new)) == ("value", 0)
         with pytest.raises(redis.ReadOnlyError):
             new.command("SET", "key", "other")
-        assert f"replicaof {new.host} {new.port}" in new.config_path.read_text()
+        assert f"replicaof {new.host} {new.port}" in new.config_path.read_text().replace('"', "")
         assert replica(deployment, new, state="absent")["changed"] is False
 
         back = replica(deployment, new)
