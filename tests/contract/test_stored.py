@@ -63,7 +63,7 @@ def test_stopped_maintenance_resumes_from_state_file_of_earlier_release(release:
     written = json.loads(stopped)
     found = resume_or_begin(read_record(stopped), written["maintenance"], HOSTS, (), "now", give_back=False)
     assert len(found.done) == 1
-    assert found.as_result() == {**written, "format": formats.STATE_FORMAT}
+    assert json.loads(json.dumps(found.as_result())) == {**written, "format": formats.STATE_FORMAT}
 
 
 @pytest.mark.parametrize("release", releases_with_file("state-done.json"))
