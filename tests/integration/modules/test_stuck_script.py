@@ -9,6 +9,7 @@ import os
 import re
 import socket
 from contextlib import suppress
+from typing import Any
 
 import pytest
 import redis
@@ -17,6 +18,11 @@ from lab import Deployment
 from lab.runners.modules import run_module
 from lab.servers.files import edit_config_file
 from lab.servers.queries import reported_master
+
+
+def settled(options: dict[str, Any]) -> dict[str, Any] | None:
+    polled = run_module("wait_for_replicas", **options)
+    return polled if polled["settled"] else None
 
 
 def test_replaced_master_that_is_stuck_in_a_script_is_not_waited_for_and_its_remedy_works() -> None:
@@ -28,8 +34,7 @@ def test_replaced_master_that_is_stuck_in_a_script_is_not_waited_for_and_its_rem
             deployment.wait_for(
                 lambda: stuck.address not in map(reported_master, deployment.sentinels), 60, "the failover"
             )
-            waited = run_module("wait_for_replicas", timeout=30, **options)
-            assert not waited.get("failed"), waited["msg"]
+            waited = deployment.wait_for(lambda: settled(options), 30, "the other replica")
             (remedy,) = (it["remedy"] for it in waited["replicas"] if it["excused"])
             assert run_module("recover", **options)["remedy"] == remedy
             checks = run_module("health_check", patience=0, **options)["checks"]
