@@ -61,7 +61,6 @@ FOR_ANY_PROCESS = tuple(
         "modules/test_watcher_does_no_harm.py",
         "pages/test_emergency.py",
         "report/test_report_role.py",
-        "roles/test_failover.py::test_each_host_switches_its_own_master_when_run_once_is_false",
         "roles/test_postcheck.py::test_postcheck_waits_for_500_mb_full_resync_and_shows_progress",
         "roles/test_rolling_keeps.py",
     )
