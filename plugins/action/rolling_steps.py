@@ -59,6 +59,7 @@ class ActionModule(UpgradeAction):
         """Run the requested steps, or return the result that another host of the batch has got."""
         wanted, self._module_warnings_and_diff = list(self._task.args["steps"]), {}
         own_steps = {"look": self.look, "upgrade": self.upgrade, "restart": self.restart, "images": self.images}
+        own_steps["start_servers"] = self.start_servers
         own_steps |= {it: functools.partial(self._reach_files, it) for it in _STEPS_ON_FILES}
         if on_own_host := own_steps.get(wanted[0]):
             return on_own_host()

@@ -19,7 +19,8 @@ extends_documentation_fragment:
 description:
   - Serves the role P(redis_ha.sentinel.rolling#role). Runs the modules of each step, and writes the state file.
   - Reads the role's own variables. The first host of a batch does the work, and the others get its result.
-  - The steps V(look), V(upgrade), V(restart), V(await_start) and V(explain) run on each host itself. In check mode, the role runs only V(look).
+  - The steps V(look), V(upgrade), V(restart), V(start_servers), V(await_start) and V(explain) run on each host itself.
+    In check mode, the role runs only V(look).
 options:
   steps:
     description:

@@ -160,7 +160,7 @@ def test_run_with_a_misspelt_key_fails_and_names_it():
 
 def test_rolling_role_names_every_step_and_no_other():
     named = set(", ".join(re.findall(r"steps: \[(.*)\]", ROLLING_TASKS)).split(", "))
-    steps = {*STEPS, "look_at_files", "copy_files", "put_back_files", "correct_roles"}
+    steps = {*STEPS, "look_at_files", "copy_files", "put_back_files", "correct_roles", "start_servers"}
     assert (
         named - {"look", "upgrade", "restart", "images", "await_start", "save_held", "explain", "stop"},
         set(ALWAYS) - steps,

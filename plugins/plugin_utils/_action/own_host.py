@@ -38,7 +38,9 @@ from .._roles.rolling.look import (
     DEFAULT_SERVICES,
     Fault,
     Look,
+    containers_left_at_boot,
     dependents_of,
+    disabled_units,
     needs_reload,
     questions,
     restarted_since,
@@ -112,9 +114,20 @@ class OwnHostAction(WindowAction):
             if cause := self._restart(name, look, awaited, name in new):
                 return {"failed": True, "msg": cause, **for_resuming}
         if cause := next(filter(None, map(self._start, told.dependents)), ""):
-            return {"failed": True, "msg": cause, **for_resuming}
+            return {"failed": True, "msg": f"{cause}. That unit depends on a restarted one", **for_resuming}
         told = Restart(told.run_began_s, look.has_default_services, old_versions, look.facts.installed, told.dependents)
         return {"changed": bool(services), **asdict(told)}
+
+    def start_servers(self) -> dict[str, Any]:
+        """After a reboot, start the servers that the boot has left out. The wait for them judges the result."""
+        host, look = self.variables["inventory_hostname"], self._planned
+        services = [*disabled_units(look), *containers_left_at_boot(look)]
+        for name in services:
+            self.terminal.show(f"{host}: starts {in_words(name)}")
+            # Something that the plan cannot see, such as a job of cron, may still start the server.
+            if cause := self._start(name):
+                self.terminal.show(f"Warning: On {host}, {cause}.")
+        return {"changed": bool(services)}
 
     def images(self) -> dict[str, Any]:
         """Return the image of each server in a container, under the run's start, because the result outlives the run."""
@@ -189,14 +202,15 @@ class OwnHostAction(WindowAction):
         return run(name, main, "start" if is_container(name) else "restart", "wait")
 
     def _start(self, unit: str) -> str:
-        """Start a unit that systemd may have stopped with a server. Return why that has failed; empty if it has not."""
+        """Start a unit or container, unless it runs. Return why that has failed; empty if it has not."""
 
         def call(action: str) -> str:
             # The script only starts a unit whose main process is not the given one.
-            return self._run_script(action, unit, "none")
+            return self._run_script("start" if is_container(unit) else action, unit, "none")
 
-        cause = restart_unit(unit, self.options["timeout"], call, self.terminal.show, time.monotonic)
-        return cause and f"{cause.rstrip('. ')}. That unit depends on a restarted one"
+        return restart_unit(in_words(unit), self.options["timeout"], call, self.terminal.show, time.monotonic).rstrip(
+            ". "
+        )
 
     def _restart_service(self, name: str) -> str:
         result = self.run_action("ansible.legacy.service", {"name": name, "state": "restarted"})

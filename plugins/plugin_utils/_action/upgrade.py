@@ -8,8 +8,10 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import functools
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
+from operator import itemgetter
 from typing import Any
 
 from .._records.parser import parse
@@ -18,6 +20,8 @@ from .._roles.rolling.look import Look
 from .._roles.rolling.readiness import no_package_message
 from .._roles.window import failure_of
 from .own_host import OwnHostAction, failure_to_ask
+
+_DNF = ("dnf", "dnf5")
 
 
 class UpgradeAction(OwnHostAction):
@@ -40,7 +44,8 @@ class UpgradeAction(OwnHostAction):
             return {"has_asked_packages": True, "upgrade_failure": self.mask(failure_of(tried))}
         # The new lists have the versions that the plan names.
         again = self._ask_host(settings, look) if tried["changed"] else {}
-        return {**again, "has_asked_packages": True, "has_updates": None if tried["is_unsure"] else tried["changed"]}
+        has_updates = None if tried["is_unsure"] else tried["changed"]
+        return {**again, "has_asked_packages": True, "has_updates": has_updates, "upgrade_doubts": tried["doubts"]}
 
     def upgrade(self) -> dict[str, Any]:
         """Install the new versions. Return the fields of the ``Look`` before that."""
@@ -51,6 +56,8 @@ class UpgradeAction(OwnHostAction):
         if unowned := packages.servers_without_package(look):
             return {"failed": True, "msg": no_package_message(look, unowned)}
         installed = self._upgrade(look)
+        host, told = self.variables["inventory_hostname"], self._planned.upgrade_doubts
+        self.terminal.show_lines([f"Warning: On {host}, {it}" for it in installed.get("doubts", ()) if it not in told])
         return installed if installed.get("failed") else {**seen, "changed": installed["changed"]}
 
     def _upgrade(self, look: Look, is_trial: bool = False) -> dict[str, Any]:
@@ -59,41 +66,68 @@ class UpgradeAction(OwnHostAction):
             return {**refreshed, "msg": refreshed.get("stderr") or refreshed.get("msg")}
         skipped_repositories = refreshed.get("skipped_repositories")
         doubt = f"dnf could not read these repositories, which may have a newer version: {skipped_repositories}."
+        doubts = [doubt] if skipped_repositories else []
         own, others = packages.installs(look)
         is_changed = is_unsure = False
         # The servers' packages would restart their services, and wait for ever for a node that cannot stop.
         # SYSTEMD_OFFLINE makes systemctl ignore them. Unlike a policy-rc.d, it leaves nothing behind if the run is killed.
         # They come first, so that a restart by another package, or by needrestart, is the only one that is needed.
-        for names, environment in ((own, {"SYSTEMD_OFFLINE": "1"}), (others, {})):
-            arguments = {"name": names, "state": "latest"}
-            result = self.run_action("ansible.legacy.package", arguments, environment, is_trial) if names else {}
+        for names, environment in filter(itemgetter(0), ((own, {"SYSTEMD_OFFLINE": "1"}), (others, {}))):
+            result = self.run_action(
+                "ansible.legacy.package", {"name": names, "state": "latest"}, environment, is_trial
+            )
             if result.get("failed"):
-                # dnf has the causes apart from its message.
-                return {**result, "msg": ". ".join(map(str, [result.get("msg"), *result.get("failures", ())]))}
+                return {**result, "msg": self._cause(result)}
             if result.get("changed") and not is_trial and look.facts.systemd and (cause := self._reload()):
                 return {"failed": True, "changed": True, "msg": cause}
             is_changed = is_changed or bool(result.get("changed"))
             # A module that has no check mode is skipped.
             is_unsure = is_unsure or bool(result.get("skipped"))
             # Any of them may have the fix: a distribution offers it in another repository than the installed version.
-            if names and skipped_repositories and not is_changed:
+            if skipped_repositories and not is_changed:
                 return {"failed": True, "msg": f"no update was found, and {doubt} Repair or disable them."}
-        if skipped_repositories and not is_trial:
-            self.terminal.show(f"Warning: On {self.variables['inventory_hostname']}, {doubt}")
-        return {"changed": is_changed, "is_unsure": is_unsure}
+            passed_over = self._passed_over(names)
+            if passed_over and names is own and not is_changed:
+                return {"failed": True, "msg": passed_over[0]}
+            doubts += passed_over
+        return {"changed": is_changed, "is_unsure": is_unsure, "doubts": list(dict.fromkeys(doubts))}
+
+    @property
+    def _manager(self) -> str:
+        return str(self.variables["ansible_facts"].get("pkg_mgr"))
+
+    def _command(self, *words: str) -> dict[str, Any]:
+        options = {"argv": ["env", "LC_ALL=C", *words]}
+        return dict(self._execute_module("ansible.legacy.command", options, task_vars=self.variables))
+
+    def _cause(self, failed: Mapping[str, Any]) -> str:
+        """Return why the package manager has failed."""
+        # apt also blames held packages if there are none, and names them only among other packages.
+        if self._manager == "apt" and "held" in str(failed.get("msg")).lower():
+            holds = self._command("apt-mark", "showhold").get("stdout", "").split()
+            if held := [it for it in holds if it in failed.get("stdout", "").split()]:
+                return f"apt has a hold on {', '.join(held)}. To lift it, run: apt-mark unhold {' '.join(held)}"
+        # dnf has the causes apart from its message.
+        return ". ".join(map(str, [failed.get("msg"), *failed.get("failures", ())]))
+
+    def _passed_over(self, names: Sequence[str]) -> list[str]:
+        """Say why dnf cannot install the newest version of these packages. With best=False, it keeps that to itself."""
+        if self._manager not in _DNF:
+            return []
+        said = self._command(self._manager, "upgrade", "--best", "--assumeno", *names).get("stderr", "")
+        problems = [line.strip(" -") for line in said.splitlines() if line.lstrip().startswith(("Problem", "- "))]
+        cause = f"dnf has a newer version that it cannot install ({self.mask('; '.join(problems[:4]))})."
+        remedy = "Enable the repository that has what it needs, or exclude that version in dnf.conf."
+        return [f"{cause} {remedy}"] if "cannot install the best" in said else []
 
     def _refresh_lists(self) -> dict[str, Any]:
         """Make the package manager read its repositories anew."""
-        manager = self.variables["ansible_facts"].get("pkg_mgr")
         result = {}
-        if manager == "apt":
+        if self._manager == "apt":
             result = self._execute_module("ansible.legacy.apt", {"update_cache": True}, task_vars=self.variables)
-        elif manager in ("dnf", "dnf5"):
+        elif self._manager in _DNF:
             # The module's update_cache keeps lists that have not expired, by default for two days.
-            def refresh(*more: str) -> Any:
-                options = {"argv": ["env", "LC_ALL=C", manager, "makecache", "--refresh", *more]}
-                return self._execute_module("ansible.legacy.command", options, task_vars=self.variables)
-
+            refresh = functools.partial(self._command, self._manager, "makecache", "--refresh")
             # Only so does the exit status tell of a skipped repository. The words differ between versions of dnf.
             if (result := refresh("--setopt=*.skip_if_unavailable=False")).get("rc"):
                 strict, result = result, refresh()

@@ -68,6 +68,7 @@ class Window:
     hosts: tuple[str, ...] = ()
     done: tuple[str, ...] = ()
     skipped: tuple[str, ...] = ()
+    down_servers: tuple[str, ...] = ()
     in_hand: tuple[str, ...] = ()
     visits: tuple[Result, ...] = ()
     servers: tuple[Outcome, ...] = ()
@@ -148,6 +149,7 @@ def read_window(description: Result, master_name: str = "", check_mode: bool = F
         hosts=tuple(state.get("hosts") or ()),
         done=tuple(state.get("done") or ()),
         skipped=tuple(state.get("skipped") or ()),
+        down_servers=tuple(state.get("down_servers") or ()),
         in_hand=tuple(state.get("in_hand") or ()),
         visits=tuple(state.get("visits") or ()),
         servers=tuple(parse(Outcome, row) for row in state.get("servers") or ()),
@@ -228,7 +230,7 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
         loss_warning(move.name for move in moves if move.may_have_lost),
         _reason(window) if _was_turned_down(window, own) else window.planned_loss,
         window.summary or _hosts(window),
-        f"Up to date, and left alone: {', '.join(window.skipped)}." if window.skipped else "",
+        *_left_alone(window),
         _count(moves, window) if moves or not window.failure or window.is_open_ended else _reason(window),
         *cost(moves, is_open_ended, window.has_unsure_roles),
         *packages.sentences(window.packages, window.installed, window.done),
@@ -304,6 +306,13 @@ def _hosts(window: Window) -> str:
     return f"{len(window.done)} of {len(window.hosts)} hosts are done."
 
 
+def _left_alone(window: Window) -> list[str]:
+    installs = kind_of(window.maintenance).installs
+    why = f"Left alone, because {packages.OFFERS_NOTHING}" if installs else "Up to date, and left alone"
+    facts = {why: window.skipped, "Stopped or unreachable, and left so": window.down_servers}
+    return [f"{fact}: {', '.join(names)}." for fact, names in facts.items() if names]
+
+
 def _counted_as(move: Move, role: str) -> str:
     """Return the outcome under which the headline counts a master.
 
@@ -354,6 +363,7 @@ def run_keys(window: Window, master_names: Iterable[str]) -> dict[str, Any]:
     names = [*master_names, *(move.name for move in (*window.recorded, *window.moves))]
     versions = {it.address: {"before": it.old_version or None, "after": it.version or None} for it in window.servers}
     of_hosts = {"hosts": list(window.done), "versions": versions, "packages": dict(window.installed)}
+    of_hosts["down_servers"] = list(window.down_servers)
     return {"master_names": list(dict.fromkeys(filter(None, names))), **(of_hosts if window.maintenance else {})}
 
 

@@ -37,6 +37,7 @@
       redis_ha.sentinel.record_moves:
         window: "{{ __rolling_run }}"
         state: "{{ rolling_plan.state }}"
+      when: not rolling_plan.keeps_state_file
       changed_when: false
   rescue:
     - name: End the run

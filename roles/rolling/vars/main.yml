@@ -76,7 +76,6 @@ __rolling_batch:
   not_after: "{{ __rolling_of_the_run.not_after }}"
   servers: "{{ ansible_play_batch | map('extract', __rolling_plan.servers) | flatten | map(attribute='address') | list }}"
   edits: "{{ __rolling_plan.edits }}"
-  disabled: "{{ __rolling_plan.disabled }}"
   sound: "{{ __rolling_plan.sound }}"
 # Before ansible-core 2.19, an import in that file evaluates this again without the host's variables, hence the first test.
 __rolling_maintenance_file: >-
@@ -94,9 +93,11 @@ __rolling_seen_at_the_end:
   edits: "{{ rolling_plan.edits | default({}) }}"
   moved: "{{ move_back_result | default({}) }}"
 __rolling_give_back: "{{ __rolling_seen_at_the_end | redis_ha.sentinel.decide('rolling_give_back') }}"
-__rolling_ended: "{{ __rolling_state | redis_ha.sentinel.decide('rolling_end', __rolling_now, __rolling_end_failure | length > 0) }}"
+__rolling_keeps_state_file: "{{ rolling_plan.keeps_state_file | default(false) }}"
+__rolling_last_state: "{{ rolling_plan.state if __rolling_keeps_state_file else __rolling_state }}"
+__rolling_ended: "{{ __rolling_last_state | redis_ha.sentinel.decide('rolling_end', __rolling_now, __rolling_end_failure | length > 0) }}"
 __rolling_end_failure: "{{ {} if __rolling_last_steps is skipped else __rolling_failure }}"
-__rolling_progress: "{{ __rolling_state | redis_ha.sentinel.decide('rolling_end', __rolling_now) }}"
+__rolling_progress: "{{ __rolling_last_state | redis_ha.sentinel.decide('rolling_end', __rolling_now) }}"
 __rolling_left: "{{ __rolling_progress.hosts | difference(__rolling_progress.done) }}"
 
 # The option "window" of the actions record_moves and close_window. The action rolling_steps reads it, too.

@@ -87,10 +87,24 @@ def test_reboot_brings_back_quadlets_that_the_default_target_wants_without_a_war
         site.wait_until_healthy()
         hosts = {"rolling_hosts": "redis-b,redis-c"}
         (warning,) = re.findall("Warning: .*", plan_of(roll(site, "reboot", check=True, **hosts)))
-        assert warning.startswith("Warning: On redis-c, the server on port 6379 may not start after the reboot")
+        assert warning.startswith("Warning: On redis-c, the container node may not start at boot")
         site.c.run(re.search("run: (systemctl enable [a-z-]+)", warning)[1])
         run = roll(site, "reboot", **hosts)
         assert (run.succeeded, "Warning" in plan_of(run)) == (True, False), run.stdout
+
+
+def test_reboot_names_and_starts_a_container_that_podman_restart_leaves_out(workspace):
+    with ContainerSite(workspace, QUADLETS) as site:
+        site.b.run("podman rm -f other; systemctl stop node; rm /etc/containers/systemd/node.container")
+        site.b.run(
+            f"systemctl enable podman-restart; systemctl daemon-reload; podman run -d --restart unless-stopped {options('node')}"
+        )
+        site.wait_until_healthy()
+        run = roll(site, "reboot", rolling_stall_timeout=20, **ONLY_B)
+        assert run.succeeded, run.stdout
+        assert "Warning: On redis-b, the container node may not start at boot, so the run tries to start it" in plan_of(
+            run
+        )
 
 
 def test_run_stops_at_a_node_that_a_health_check_restarts_while_it_loads(workspace):

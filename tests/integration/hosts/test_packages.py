@@ -43,7 +43,7 @@ def second_upgrade_does_nothing(site, **given):
     run = roll(site, "upgrade", **given)
     assert (run.succeeded, starts_since(site, before), site.master()) == (True, {}, master), run.stdout
     assert set(re.findall(r" changed=(\d+) ", run.stdout)) == {"0"}
-    assert "Up to date, and left alone: redis-" in run.stdout
+    assert "Left alone, because the package manager offers nothing newer: redis-" in run.stdout
 
 
 @pytest.mark.ci
@@ -133,6 +133,71 @@ def test_repository_that_dnf_skips_stops_an_upgrade_that_finds_nothing_new(works
         disabled = roll(site, "upgrade", **ONLY_B)
         assert disabled.succeeded, disabled.stdout
         assert skipped not in disabled.stdout
+
+
+def publish_without_dependency(host, name, version):
+    """Offer only this version of a package, which needs a library that no repository has."""
+    spec = f"Name: {name}\nVersion: {version}\nRelease: 1\nSummary: New\nLicense: BSD\nRequires: libnew\n"
+    host.write("/tmp/new.spec", f"{spec}%description\n%files\n")
+    host.run(f"cd /srv/rpm; cp -r 1 {name}; rpmbuild --quiet -bb -D '_rpmdir /srv/rpm/{name}' /tmp/new.spec")
+    host.run(f"cd /srv/rpm; createrepo_c --quiet {name}; ln -sfn {name} published")
+
+
+def test_version_that_dnf_passes_over_is_refused_for_the_servers_and_named_for_other_packages(workspace):
+    cause = "dnf has a newer version that it cannot install ("
+    with Site(workspace, DNF) as site:
+        before = site.processes()
+        publish_without_dependency(site.b, "redis", "7.0.16")
+        refused = roll(site, "upgrade", **ONLY_B)
+        assert not refused.succeeded, refused.stdout
+        assert refused.message.startswith(f"On redis-b, the upgrade cannot be done: {cause}")
+        assert "nothing provides libnew needed by redis-7.0.16" in refused.message
+
+        site.b.run("echo 'exclude=redis-7.0.16*' >>/etc/dnf/dnf.conf")
+        excluded = roll(site, "upgrade", **ONLY_B)
+        assert (excluded.succeeded, "offers nothing newer" in excluded.stdout) == (True, True), excluded.stdout
+        assert not re.search("up to date|Warning: ", excluded.stdout, re.IGNORECASE)
+
+        publish_without_dependency(site.b, "rocky-release", "9.6")
+        other = roll(site, "upgrade", rolling_packages=["*"], **ONLY_B)
+        assert (other.succeeded, starts_since(site, before)) == (True, {}), other.stdout
+        assert f"Warning: On redis-b, {cause}" in plan_of(other)
+        assert "libnew needed by rocky-release-9.6" in other.artifacts["redis_ha_report"]["headline"]
+
+
+def test_hold_is_named_and_its_remedy_works(workspace):
+    with Site(workspace) as site:
+        site.b.run("rm /var/lib/apt/lists/*Packages*; apt-mark hold redis-server")
+        site.c.run("apt-mark hold redis-tools libc6")
+        given = {"rolling_hosts": "redis-b,redis-c", "rolling_packages": "redis-server"}
+        refused = roll(site, "upgrade", **given)
+        remedies = re.findall("On (redis-.), .*run: (apt-mark unhold [a-z -]+)", refused.message)
+        assert remedies == [("redis-b", "apt-mark unhold redis-server"), ("redis-c", "apt-mark unhold redis-tools")]
+        assert "apt-get" not in refused.message
+        site.b.run(remedies[0][1])
+        assert roll(site, "upgrade", **{**given, **ONLY_B}).succeeded
+
+
+def test_idle_run_keeps_the_failback_and_names_a_stopped_server(workspace):
+    given = {"rolling_hosts": "redis-a", "history_file": str(workspace.home / "redis.jsonl")}
+    with Site(workspace) as site:
+        state = site.project / "rolling.json"
+        assert (roll(site, "upgrade", **given).succeeded, site.master() != site.a) == (True, True)
+        record, replica = state.read_text(), site.c if site.master() == site.b else site.b
+        node = f"{replica.address}:6379"
+        replica.run("systemctl stop redis-server")
+        idle = roll(site, "upgrade", rolling_give_back=True, **given)
+        assert (idle.succeeded, site.master() != site.a) == (True, True), idle.stdout
+        line = json.loads((workspace.home / "redis.jsonl").read_text().splitlines()[-1])
+        assert (line["outcome"], line.get("down_servers"), state.read_text()) == ("unchanged", [node], record)
+        assert idle.artifacts["redis_ha_rolling"]["down_servers"] == [node]
+        for text in (idle.stdout, idle.artifacts["redis_ha_report"]["markdown"]):
+            assert f"Stopped or unreachable, and left so: {node}" in text
+
+        replica.run("systemctl start redis-server")
+        site.wait_until_healthy()
+        back = site.run("redis_ha.sentinel.move_back", {"move_back_state_file": str(state)})
+        assert (back.succeeded, site.master()) == (True, site.a), back.stdout
 
 
 def test_server_that_needrestart_has_restarted_is_not_restarted_again(workspace):

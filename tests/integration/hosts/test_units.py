@@ -77,16 +77,19 @@ def test_own_units_restart_once_and_a_resumed_run_starts_that_of_a_stopped_serve
         assert ": 2 servers on redis-b." in resumed.artifacts["redis_ha_report"]["headline"]
 
 
-def test_reboot_names_the_instance_that_is_not_enabled_and_its_remedy_works(workspace):
+def test_reboot_names_the_instance_that_is_not_enabled_and_starts_it(workspace):
     with Site(workspace, INSTANCES) as site:
         site.b.run("systemctl disable redis-server@queue")
         # Debian's own unit has failed, and is not enabled either.
         site.b.run("echo 'no-such-setting 1' >>/etc/redis/redis.conf; systemctl start redis-server", check=False)
-        stopped = roll(site, "reboot", rolling_stall_timeout=5, **ONLY_B)
-        assert "Warning: On redis-b, redis-server@queue may not start after the reboot." in plan_of(stopped)
-        site.b.run(re.findall(r"run there: (.*?)\. ", stopped.message)[0])
-        resumed = roll(site, "reboot", **ONLY_B)
-        assert (resumed.succeeded, "Warning" in resumed.stdout) == (True, False), resumed.stdout
+        before = site.processes()
+        run = roll(site, "reboot", rolling_stall_timeout=20, **ONLY_B)
+        assert run.succeeded, run.stdout
+        assert starts_since(site, before) == {key: 1 for key in before if key[0] == "redis-b"}
+        assert "Warning: On redis-b, redis-server@queue may not start at boot, so the run tries to start it" in plan_of(
+            run
+        )
+        assert site.b.run("systemctl is-enabled redis-server@queue", check=False) == "disabled"
 
 
 def test_supervised_node_is_refused_and_the_result_names_what_the_users_list_leaves_running(workspace):

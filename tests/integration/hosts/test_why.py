@@ -97,11 +97,9 @@ def test_reboot_warns_of_each_server_that_nothing_starts_until_its_remedy_is_fol
     )
     site.wait_until_healthy()
     plan = plan_of(roll(site, "reboot", check=True))
-    assert "On redis-a, redis-server may not start after the reboot. First run: systemctl enable redis-server." in plan
-    assert (
-        "On redis-b, redis-server may not start after the reboot. First run: systemctl add-wants multi-user.target redis-server."
-        in plan
-    )
+    warning = "redis-server may not start at boot, so the run tries to start it after the reboot. To mend that, run: systemctl"
+    assert f"On redis-a, {warning} enable redis-server." in plan
+    assert f"On redis-b, {warning} add-wants multi-user.target redis-server." in plan
     assert "On redis-c, the server on port 6379 may not start after the reboot" in plan
     site.a.run("systemctl enable redis-server")
     site.b.run("systemctl add-wants multi-user.target redis-server")

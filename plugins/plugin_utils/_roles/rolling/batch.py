@@ -34,7 +34,6 @@ class Batch:
         shared: Inventory host -> its ``ansible_host``, if that is the address of another host.
         run_began_s: When the whole run began, which identifies it.
         servers: The addresses of the servers on the hosts.
-        disabled: Host -> the units of its servers that do not start at boot.
         sound: The masters in which the pre-check of the run has found nothing that a drain would repair.
     """
 
@@ -50,7 +49,6 @@ class Batch:
     not_after: str
     servers: tuple[str, ...]
     edits: Edits
-    disabled: Mapping[str, tuple[str, ...]]
     sound: tuple[str, ...]
 
     @property

@@ -16,6 +16,7 @@ from ....module_utils._model.abridged import abridged, grouped
 from ..kinds import kind_of
 from ..pending_edits import Answer, Comparison
 from .look import Look, servers_left_running, services_to_restart
+from .packages import OFFERS_NOTHING
 from .state_file import Record, with_checksums
 
 _NOT_KNOWN = "the run cannot tell whether it is up to date"
@@ -46,9 +47,8 @@ def with_due_hosts(
     skipped = [host for host in left if is_idle or due.get(host) == ""]
     reasons = [(host, f"is maintained again, because {why}") for host, why in again.items()]
     reasons += [(host, f"is due, because {why}") for host, why in due.items() if host not in (*record.done, *skipped)]
-    reasons += [
-        (host, "is left alone, because it is up to date" + f", but {due[host]}" * bool(due[host])) for host in skipped
-    ]
+    idle = f"is left alone, because {OFFERS_NOTHING if kind_of(record.maintenance).installs else 'it is up to date'}"
+    reasons += [(host, f"{idle}, but {due[host]}" if due[host] else idle) for host in skipped]
     hosts = tuple(host for host in record.hosts if host not in skipped)
     lines = [f"{abridged(them)}: {reason}" for reason, them in grouped(reasons).items()]
     return replace(revised, hosts=hosts, done=tuple(done), skipped=tuple(skipped)), lines

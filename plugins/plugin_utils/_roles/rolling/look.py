@@ -129,6 +129,7 @@ class Look:
         digest: A salt and a slow hash of the variables that the user's maintenance tasks are given.
         has_asked_packages: Whether a real upgrade has refreshed the host's lists, and tried the packages in check mode.
             ``has_updates`` is the answer, if there is one, and ``upgrade_failure`` says why that has failed.
+            ``upgrade_doubts`` names the updates that the package manager may have missed.
         has_before_tasks: Whether the user's tasks run first. They may open the way to the host, or install something.
         is_job: Whether AWX runs the playbook.
         refusals: Cause and remedy for each variable and task file on which the run is sure to fail.
@@ -149,6 +150,7 @@ class Look:
     has_asked_packages: bool
     has_updates: bool | None
     upgrade_failure: str
+    upgrade_doubts: tuple[str, ...]
     has_before_tasks: bool
     is_local: bool
     is_job: bool
@@ -349,20 +351,27 @@ def disabled_units(look: Look) -> list[str]:
     servers = [it for it in look.servers if not look.facts.of(it.pid).is_by_hand]
     units = [look.unit_around(server) or look.own_unit(server) for server in servers]
     units += [it.owner for it in look.containers.values()]
-    usual = (look.unit_of(name) for name in USUAL_SERVICES if name in look.running)
+    usual = (look.unit_of(it) for it in USUAL_SERVICES if it in look.running and not look.runs_foreign_server(it))
     disabled = set(map(look.unit_of, look.facts.disabled)) if look.kind.reboots else ()
     return [unit for unit in dict.fromkeys([*units, *usual]) if unit in disabled]
 
 
+def containers_left_at_boot(look: Look) -> list[str]:
+    """Return the containers of servers that nothing is known to start at boot, those of the nodes first."""
+    found = []
+    for server in sorted(look.servers, key=lambda it: it.is_sentinel):
+        if it := look.containers.get(server):
+            found += [] if it.owner or it.suspect or it.manager or it.starts_at_boot else [it.container]
+        elif is_container(server.unit):
+            # A stopped container shows nothing.
+            found.append(server.unit)
+    return list(dict.fromkeys(found))
+
+
 def servers_started_by_hand(look: Look) -> list[Server]:
-    """Return the servers that run in no unit, unless the usual unit or a restart policy starts them at boot."""
+    """Return the servers that run in no unit, unless the usual unit starts them at boot."""
     usual = set(look.facts.stopped) - set(look.facts.disabled)
-    found = [it for it in look.servers if look.facts.of(it.pid).is_by_hand and it.default_service not in usual]
-    return found + [
-        server
-        for server, it in look.containers.items()
-        if not (it.owner or it.suspect or it.manager or it.starts_at_boot)
-    ]
+    return [it for it in look.servers if look.facts.of(it.pid).is_by_hand and it.default_service not in usual]
 
 
 def foreign_servers(look: Look) -> list[Process]:

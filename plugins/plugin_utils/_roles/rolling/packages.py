@@ -18,6 +18,8 @@ from .look import Look, Server
 
 Versions = Mapping[str, str]
 """Package -> its version."""
+OFFERS_NOTHING = "the package manager offers nothing newer"
+"""An exclusion or a pin may hide an update, so the run does not call such a host up to date."""
 
 
 class Installs(NamedTuple):

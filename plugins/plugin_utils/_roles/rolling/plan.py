@@ -15,6 +15,7 @@ from typing import Any
 from ....module_utils._input import addresses
 from ....module_utils._input.times import time_s
 from ....module_utils._model.abridged import abridged
+from ....module_utils._model.condition import Condition
 from ....module_utils._model.deliberate import MAY_BE_DELIBERATE
 from ....module_utils._model.wording import NODE, PLURALS, counted, without_servers
 from ..._common.host_match import LookUp, host_part, no_dns
@@ -37,7 +38,7 @@ from .inventory import (
     wanted_hosts,
     warn_of_unmatched_sentinels,
 )
-from .look import Look, Server, disabled_units
+from .look import Look, Server
 from .losses import seen_by_plan, seen_from_hosts
 from .order import batches, shared_machine_obstacles
 from .plan_text import plan_lines, summary
@@ -128,7 +129,7 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
     """
     inputs = parse(PlanInput, results)
     nothing: dict[str, Any] = {"refusal": "", "batches": [], "order": [], "serial": [1], "lines": [], "state": {}}
-    nothing |= {"hosts": [], "files": [], "notes": [], "wrong_roles": []}
+    nothing |= {"hosts": [], "files": [], "notes": [], "wrong_roles": [], "keeps_state_file": False}
     if inputs.failure:
         return {**nothing, "refusal": inputs.failure}
     obstacles = [*inputs.missing, *([] if inputs.maintenance else [_NO_MAINTENANCE])]
@@ -190,6 +191,7 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         saving=seen_by_plan(record.saving, seen_from_hosts(nodes, answers), _begun(groups, record)),
         sentinels=tuple(sentinels),
         asked_sentinels=_normalize_sentinels(inputs.sentinels),
+        down_servers=() if in_turn else _down_servers(inputs),
         blocked_before=_list_blocked_before(inputs, groups, record),
     )
     edit_lines += left_out(groups, visited, left)
@@ -210,7 +212,6 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
         **nothing,
         "notes": [*doubts, *outsiders],
         "sound": [it.item for it in inputs.health if _is_sound(it)],
-        "disabled": {host: disabled_units(look) for host, look in inputs.looks.items()},
         "edits": {**edits, "mounts": record.mounts},
         "interrupted": order[0] if order and (record.pending or edits["are_copied"]) else [],
         "wrong_roles": list(map(asdict, to_correct)),
@@ -229,8 +230,17 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
             *edit_lines,
         ],
         "state": record.as_result(),
+        # A later failback needs the record of the last maintenance, which a run without work must not replace.
+        "keeps_state_file": not (is_resumed or record.hosts) and bool(read_record(inputs.state).hosts),
         "resolved": {host: list(addresses) for host, addresses in resolved.items()},
     }
+
+
+def _down_servers(inputs: PlanInput) -> tuple[str, ...]:
+    down = (Condition.DEAD, Condition.UNREACHABLE)
+    nodes = [row.address for view in inputs.masters.values() for row in view.nodes if row.state in down]
+    sentinels = (row.address for view in inputs.masters.values() for row in view.sentinels if row.error)
+    return (*nodes, *dict.fromkeys(sentinels))
 
 
 def _is_sound(health: Health) -> bool:

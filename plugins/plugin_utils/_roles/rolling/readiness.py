@@ -22,6 +22,7 @@ from .look import (
     Fault,
     Look,
     Server,
+    containers_left_at_boot,
     disabled_units,
     foreign_servers,
     missing_services,
@@ -61,6 +62,9 @@ def judge_hosts(
             )
         for finding in (*(Finding(text, True) for text in look.refusals), *map(Finding, look.doubts), *seen):
             hosts_by_finding.setdefault(finding, []).append(host)
+    # These also hold for a host that is left alone.
+    for host, doubt in ((host, it) for host, look in looks.items() for it in look.upgrade_doubts):
+        hosts_by_finding.setdefault(Finding(doubt), []).append(host)
     # A fault in a file that all hosts share is not about any of them.
     of_files = {it for look in looks.values() for it in (*look.refusals, *look.doubts)}
     texts = {
@@ -144,18 +148,16 @@ def _reboot_findings(look: Look) -> Iterator[Finding]:
         is_static = any(look.facts.disabled.get(unit) == "static" for unit in disabled)
         command = f"systemctl {'add-wants multi-user.target' if is_static else 'enable'} {' '.join(disabled)}"
         is_generated = any(look.facts.disabled.get(unit) == "generated" for unit in disabled)
-        remedy = (
-            "First set WantedBy=multi-user.target in the [Install] section" if is_generated else f"First run: {command}"
-        )
-        yield Finding(f"{' and '.join(disabled)} may not start after the reboot. {remedy}.")
+        remedy = "set WantedBy=multi-user.target in the [Install] section" if is_generated else f"run: {command}"
+        yield Finding(_started_by_the_run(disabled, remedy))
+    if containers := containers_left_at_boot(look):
+        has_podman = any(it.startswith("podman/") for it in containers)
+        podman = ", and run: systemctl enable podman-restart" if has_podman else ""
+        yield Finding(_started_by_the_run(containers, f"set the restart policy always{podman}"))
     if servers := servers_started_by_hand(look):
         names = " and ".join(server.name for server in servers)
-        has_podman = any(
-            it.container.startswith("podman/") for server, it in look.containers.items() if server in servers
-        )
-        podman = " of always, and run: systemctl enable podman-restart" * has_podman
         yield Finding(
-            f"{names} may not start after the reboot, because no unit runs it. First give it an enabled unit, or its container a restart policy{podman}."
+            f"{names} may not start after the reboot, because no unit runs it. First give it an enabled unit."
         )
     if foreign := foreign_servers(look):
         places = abridged(f"on port {it.ports[0]}" if it.ports else f"with the PID {it.pid}" for it in foreign)
@@ -163,6 +165,11 @@ def _reboot_findings(look: Look) -> Iterator[Finding]:
             f"reboot also stops a server that is not part of this run ({places}). If it is a master, nothing moves it "
             "first, and it loses what it has not saved."
         )
+
+
+def _started_by_the_run(services: Sequence[str], remedy: str) -> str:
+    names, them = " and ".join(map(in_words, services)), "them" if services[1:] else "it"
+    return f"{names} may not start at boot, so the run tries to start {them} after the reboot. To mend that, {remedy}."
 
 
 def _package_findings(look: Look) -> Iterator[Finding]:
@@ -182,7 +189,8 @@ def _package_findings(look: Look) -> Iterator[Finding]:
         )
     if held := [name for name in look.facts.held if name in (*look.packages, *installs(look).own)]:
         yield Finding(
-            f"upgrade fails if there is a newer version of a held package: {', '.join(held)}. Run apt-mark unhold first.",
+            f"upgrade fails if there is a newer version of a held package: {', '.join(held)}. "
+            f"To lift the hold, run: apt-mark unhold {' '.join(held)}.",
             not (look.has_before_tasks or look.facts.available.keys().isdisjoint(held)),
         )
 

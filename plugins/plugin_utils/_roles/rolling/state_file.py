@@ -95,6 +95,7 @@ class Record:
         differences: Address of a node on those hosts -> what its restart changes. Address of a Sentinel -> its pending edits.
         refused_questions: The commands that a server has refused to the run, and of which the run has told.
         has_unsure_roles: Whether a node may have restarted as a second master without the run seeing it.
+        down_servers: The servers that did not answer a run which found no host to maintain.
     """
 
     maintenance: str = ""
@@ -131,6 +132,7 @@ class Record:
     differences: Mapping[str, tuple[Difference, ...]] = field(default_factory=dict)
     refused_questions: tuple[str, ...] = ()
     has_unsure_roles: bool = False
+    down_servers: tuple[str, ...] = ()
 
     def as_result(self) -> dict[str, Any]:
         """Return the content of the state file. It leaves out the optional keys that are empty."""

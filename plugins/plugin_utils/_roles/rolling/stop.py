@@ -19,7 +19,6 @@ from . import held
 from .groups import RefusalError
 from .state_file import Record, explain
 from .turn import Turn
-from .waits import boot_advice
 
 STAGES = {
     "late": "at the end of the maintenance window",
@@ -110,7 +109,7 @@ def _cause(turn: Turn) -> str:
         # The log of a held node shows only the hold, as a refused login.
         causes *= is_explained
     elif is_explained:
-        return causes + "".join(f"{advice} " for advice in boot_advice(turn))
+        return causes
     return f"{causes}{turn.progress.failure.strip().rstrip('.')}. "
 
 

@@ -80,7 +80,6 @@ def verify(turn: Turn) -> None:
     if any(it.dependents for it in turn.restarts.values()):
         # The wait may be interrupted.
         turn.save(turn.with_dependents(turn.record))
-    turn.show(boot_advice(turn))
     wait = _wait(turn, turn.options["timeout"], min(ASK_HOST_AFTER_S, turn.options["stall_timeout"]))
     is_late = wait.get("error") == "servers_stalled" and not wait.get(IS_LOOPING)
     if is_late and turn.options["stall_timeout"] > ASK_HOST_AFTER_S:
@@ -98,15 +97,6 @@ def verify_again(turn: Turn) -> None:
     _judge(turn, _wait(turn, left_s, max(1.0, turn.options["stall_timeout"] - ASK_HOST_AFTER_S)))
 
 
-def boot_advice(turn: Turn) -> list[str]:
-    # After a mere start, a unit that is not enabled would fail again at the next reboot.
-    return [
-        f"If a server does not come back on {host}, run there: systemctl enable --now {' '.join(units)}."
-        for host in turn.batch.hosts
-        if (units := turn.batch.disabled.get(host))
-    ]
-
-
 def _wait(turn: Turn, timeout_s: float, stall_timeout_s: float) -> Result:
     limits = {"timeout": timeout_s, "stall_timeout": stall_timeout_s}
     limits |= turn.role_options("rewrite_config", "max_lag_bytes", "poll_interval")
@@ -119,8 +109,7 @@ def _wait(turn: Turn, timeout_s: float, stall_timeout_s: float) -> Result:
 def _judge(turn: Turn, wait: Result) -> None:
     turn.show(watch.lines(wait))
     turn.note_failure("maintenance", watch.lost_masters(turn.progress.doubts.get("lost_masters", ())))
-    unsettled = parse(TaskResult, wait).failure(final_key="settled")
-    turn.stop_if("wait", unsettled and " ".join([unsettled, *boot_advice(turn)]))
+    turn.stop_if("wait", parse(TaskResult, wait).failure(final_key="settled"))
     turn.progress.down_since_s, turn.record = 0.0, replace(turn.record, dependents={})
     if turn.options["postcheck"]:
         health = turn.check_health(turn.plan.touched, "after")

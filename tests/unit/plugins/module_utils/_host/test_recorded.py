@@ -89,6 +89,24 @@ def test_restart_policy_starts_a_container_at_boot_only_with_docker_or_with_the_
     assert [containers(kind)[name].starts_at_boot for kind, name in asked] == [True, False, False]
 
 
+@pytest.mark.parametrize(
+    ("policy", "condition", "starts"),
+    [
+        ("always", "restart-policy=always", True),
+        ("unless-stopped", "restart-policy=always", False),
+        ("unless-stopped", "restart-policy=unless-stopped", True),
+        ("unless-stopped", "should-start-on-boot=true", True),
+    ],
+)
+def test_enabled_unit_of_podman_starts_only_the_policies_that_its_command_names(policy, condition, starts):
+    def edit(text):
+        text = text.replace("UnitFileState=disabled", "UnitFileState=enabled").replace(r"\"always", rf"\"{policy}")
+        return text.replace("Id=podman-restart", rf"ExecStart=podman start --filter {condition}\nId=podman-restart")
+
+    found = ask("podman", "containers", edit=edit).container
+    assert [it.starts_at_boot for it in found if it.container == "podman/plain"] == [starts]
+
+
 def test_quadlet_needs_a_reload_and_starts_with_the_default_target():
     facts = ask("podman", "containers")
     assert (facts.changed, facts.disabled, facts.unanswered) == (("store",), {}, ())

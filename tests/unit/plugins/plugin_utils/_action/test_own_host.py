@@ -63,6 +63,8 @@ class Host(upgrade.UpgradeAction):
             return {"seen": [seen(answer)]} if "why" in options else answered(answer)
         if name.endswith("setup"):
             return {"ansible_facts": {"ansible_pkg_mgr": self.variables["ansible_facts"]["pkg_mgr"]}}
+        if asked := {"showhold", "--best"}.intersection(options.get("argv", ())):
+            return self.results.get(options["argv"][-1], self.results.get(asked.pop(), {}))
         if "stdin" not in options:
             self.sent.append(" ".join(options["argv"][3:5]) if "argv" in options else "apt update")
             return dict(
@@ -165,6 +167,62 @@ def test_skipped_repository_stops_an_upgrade_unless_its_first_packages_are_new(w
     assert action.upgrade().get("failed", False) == is_stopped
     # Each installation is followed by a reload.
     assert (action.sent.count("reload"), len(action.lines)) == ((0, 0) if is_stopped else (1, 1))
+
+
+NO_DEPENDENCY = {
+    "stderr": "Error: \n Problem: cannot install the best update candidate for package a-1\n  - nothing provides b needed by a-2"
+}
+
+
+@pytest.mark.parametrize(
+    ("said", "is_new", "is_stopped", "is_warned"),
+    [
+        ({"store": NO_DEPENDENCY}, False, True, False),
+        ({"store": NO_DEPENDENCY}, True, False, True),
+        ({"libssl3": NO_DEPENDENCY}, False, False, True),
+        ({"store": {"stderr": "Modular dependency problem:\n\n Problem: conflicting requests"}}, False, False, False),
+        ({"store": {"stderr": "Operation aborted."}}, True, False, False),
+    ],
+)
+def test_version_that_dnf_passes_over_stops_only_if_the_servers_get_no_update(said, is_new, is_stopped, is_warned):
+    results = {**said, "action": {"changed": is_new}}
+    action = Host("upgrade", STORE, manager="dnf", results=results, rolling_packages=["store", "libssl3"])
+    told = (action.upgrade().get("msg", ""), "".join(action.lines))
+    assert tuple("a-1; nothing provides b needed by a-2" in it for it in told) == (is_stopped, is_warned)
+
+
+@pytest.mark.parametrize(
+    ("failure", "holds", "cause"),
+    [
+        ("E: Held packages were changed", "linux\ntools", "To lift it, run: apt-mark unhold tools"),
+        ("E: you have held broken packages", "linux", "E: you have held broken packages"),
+        ("E: No space left", "tools", "E: No space left"),
+    ],
+)
+def test_hold_is_named_only_if_apt_has_failed_on_it(failure, holds, cause):
+    failed = {"failed": True, "msg": failure, "stdout": " store : Depends: tools (= 2)"}
+    assert (
+        Host("upgrade", STORE, results={"action": failed, "showhold": {"stdout": holds}})
+        .upgrade()["msg"]
+        .endswith(cause)
+    )
+
+
+@pytest.mark.parametrize(
+    ("look", "own", "sent"),
+    [
+        (STORE, {}, []),
+        (STORE + "disabled store disabled", {}, ["restart store none"]),
+        (host(ON_HOST)["lines"], PID_1, ["start docker/a none"]),
+        (host(f"{ON_HOST}\nstarts_at_boot yes")["lines"], PID_1, []),
+        (host()["lines"], {"server": {"pid": 0, "unit": "docker/a"}}, ["start docker/a none"]),
+    ],
+    ids=["an enabled unit", "a disabled unit", "a container", "a restart policy", "a stopped container"],
+)
+def test_reboot_starts_only_what_the_boot_leaves_out_and_a_failed_start_is_left_to_the_wait(look, own, sent):
+    action = Host("reboot", look, own=own, results={"restart": "failed no", "start": "failed no"})
+    assert (action.start_servers(), action.sent) == ({"changed": bool(sent)}, sent)
+    assert sum(it.startswith("Warning: ") for it in action.lines) == len(sent)
 
 
 TRIED = ["apt update", "package ['store'] SYSTEMD_OFFLINE ?"]

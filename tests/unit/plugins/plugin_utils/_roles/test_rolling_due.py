@@ -5,13 +5,16 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import table
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.due import with_due_hosts
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.look import Look, questions
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.plan import plan
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import Record
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window, run_keys
 from unit.plugins.plugin_utils._roles.test_rolling import asked, master
 from unit.plugins.plugin_utils._roles.test_rolling_packages import OWNED
 from unit.plugins.plugin_utils._roles.test_rolling_readiness import BOTH, NODE, SITE, look_at, units
@@ -36,7 +39,7 @@ STOPPED["facts"]["process"] = []
 @pytest.mark.parametrize(
     ("stored", "seen", "ends", "line"),
     [
-        ({}, look(), "skipped", "is left alone, because it is up to date"),
+        ({}, look(), "skipped", "is left alone, because the package manager offers nothing newer"),
         ({}, look(has_updates=True), "due", f"is due, because {NEW}"),
         ({}, look(facts="current 11\nstale 22\n"), "due", f"is due, because {REPLACED}"),
         ({}, look(facts=f"{CURRENT}outdated a\n"), "due", f"is due, because {REPLACED}"),
@@ -47,7 +50,7 @@ STOPPED["facts"]["process"] = []
             {},
             STOPPED,
             "skipped",
-            "is left alone, because it is up to date, but a server is stopped",
+            "is left alone, because the package manager offers nothing newer, but a server is stopped",
         ),
         ({}, look(server={"pid": 0}, facts="process 11 11\n"), "due", "is due, because the run cannot tell"),
         ({}, look(server={"pid": 0}, facts="process 11 11\nstale 11\n"), "due", f"is due, because {REPLACED}"),
@@ -103,11 +106,50 @@ def test_host_with_a_stopped_server_is_due_if_another_host_has_to_go_down():
     assert (record.hosts, lines[0]) == ((BOTH, NODE), f"{BOTH}: is due, because a server is stopped")
 
 
+@pytest.mark.parametrize(
+    ("stored", "has_updates", "is_kept"),
+    [
+        ({"done": (BOTH,), "ended_at": "1"}, False, True),
+        ({"done": (BOTH,), "ended_at": "1"}, True, False),
+        ({"hosts": (), "skipped": (BOTH,), "ended_at": "1"}, False, False),
+        ({}, False, False),
+    ],
+    ids=["an idle run", "a run with work", "after an idle run", "the end of an unfinished run"],
+)
+def test_idle_run_keeps_the_record_of_the_last_maintenance(stored, has_updates, is_kept):
+    given = {"maintenance": "upgrade", "wanted": [BOTH]}
+    state = plan(asked(SITE, **given))["state"] | {
+        key: list(it) if key != "ended_at" else it for key, it in stored.items()
+    }
+    found = plan(asked(SITE, state=state, looks={BOTH: look(has_updates=has_updates)}, **given))
+    assert (found["refusal"], found["keeps_state_file"]) == ("", is_kept)
+
+
+@pytest.mark.parametrize("state", ["dead", "unreachable"])
+def test_idle_run_names_a_stopped_server_on_any_host_and_stays_unchanged(state):
+    site = {"shop": master(6379, (1, 2, 3), (3, 4, 5), error="Connection refused", state=state)}
+    found = plan(asked(site, looks={NODE: look(NODE)}, maintenance="upgrade", wanted=[NODE]))
+    verdict = judge(read_window({"role": "rolling", "state": found["state"]}))
+    assert (verdict.outcome, found["state"]["down_servers"]) == ("unchanged", ["192.0.2.3:6379"])
+    assert "Stopped or unreachable, and left so: 192.0.2.3:6379." in verdict.sentences
+    assert table(json.dumps({"outcome": "unchanged", **run_keys(verdict.window, ())}))[1].endswith("192.0.2.3:6379")
+
+
+def test_update_that_dnf_passes_over_is_named_also_on_a_host_that_is_left_alone():
+    found = plan(
+        asked(SITE, looks={BOTH: look(upgrade_doubts=["dnf has more."])}, maintenance="upgrade", wanted=[BOTH])
+    )
+    assert (found["order"], f"On {BOTH}, dnf has more." in found["notes"]) == ([], True)
+
+
 def test_run_with_nothing_to_install_is_unchanged():
     found = plan(asked(SITE, looks={BOTH: look()}, maintenance="upgrade", wanted=[BOTH]))
     verdict = judge(read_window({"role": "rolling", "state": found["state"]}))
     assert (found["order"], verdict.outcome) == ([], "unchanged")
-    assert verdict.headline == f"Up to date, and left alone: {BOTH}. No master was moved."
+    assert (
+        verdict.headline
+        == f"Left alone, because the package manager offers nothing newer: {BOTH}. No master was moved."
+    )
 
 
 @pytest.mark.parametrize("has_begun", [False, True])

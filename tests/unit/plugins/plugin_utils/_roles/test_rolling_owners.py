@@ -96,6 +96,7 @@ def test_server_is_not_stopped_if_the_reload_fails():
             host(f"{OF_STACK}\noutlives_it yes", APP, facts="disabled stack disabled\n"),
             "systemctl enable stack.",
         ),
+        (PID_1, host(ON_HOST), "the container a may not start at boot, so the run tries to start it"),
         ({}, has(more="by_hand 11\nwithin 11 ssh\ndisabled ssh disabled"), "because no unit runs it"),
     ],
 )
