@@ -14,6 +14,9 @@ minor_changes:
     The history's line for a whole run has ``master_names``, and fills ``started_at`` and ``lossless``. That of a rolling
     maintenance also has ``hosts``, ``versions`` and ``packages``. The playbook ``history`` shows the hosts, and where a
     run has stopped.
+  - >-
+    ``rolling_maintenance`` has fewer tasks, and so prints a third less. If a step or a built-in restart or upgrade
+    fails, only the run's last error has the cause.
 bugfixes:
   - >-
     ``history`` - with a ``master_name``, also from the inventory, it hid the lines of whole runs, and with them the

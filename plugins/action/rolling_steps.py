@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import functools
+import hashlib
 import json
 import time
 from collections.abc import Mapping, Sequence
@@ -16,11 +17,13 @@ from typing import Any
 
 from ansible import constants
 
+from ..filter.main import decide
+from ..module_utils._input.secrets import printable
 from ..module_utils._input.times import in_utc
 from ..plugin_utils._action.host_files import HostFiles
 from ..plugin_utils._action.upgrade import UpgradeAction
 from ..plugin_utils._common.files import replace_file
-from ..plugin_utils._common.results import Result
+from ..plugin_utils._common.results import DEFERRED, Result
 from ..plugin_utils._records.health import Topology
 from ..plugin_utils._records.parser import parse, require_keys
 from ..plugin_utils._roles.kinds import kind_of
@@ -30,9 +33,12 @@ from ..plugin_utils._roles.rolling.restart import Restart
 from ..plugin_utils._roles.rolling.steps import Steps
 from ..plugin_utils._roles.rolling.turn import Progress, StopError
 from ..plugin_utils._roles.rolling.why import Why
+from ..plugin_utils._roles.window import failure_of
 
 TASK_FAILURES = "__rolling_task_failures"
-_STEPS_ON_FILES = ("look_at_files", "copy_files", "put_back_files", "correct_roles")
+_STEPS_ON_FILES = ("copy_files", "put_back_files", "correct_roles")
+_MAINTENANCE = ("upgrade", "restart", "start_servers")
+_KEPT_OF_A_FAILURE = ("failed", "unreachable", "changed", "warnings", "run_began_s", "dependents")
 _FORWARDED_RESULT_KEYS = ("warnings", "deprecations", "diff")
 _DROPPED_RESULT_KEYS = (*_FORWARDED_RESULT_KEYS, "exception", "ansible_facts")
 
@@ -56,15 +62,19 @@ class ActionModule(UpgradeAction):
         return dict(self.value_of("__rolling_run"))
 
     def work(self) -> dict[str, Any]:
-        """Run the requested steps, or return the result that another host of the batch has got."""
+        """Run the requested steps, or return the result that another host of the batch has got.
+
+        Each list within the steps begins without what the one before has seen, as a task of its own would.
+        """
         wanted, self._module_warnings_and_diff = list(self._task.args["steps"]), {}
         own_steps = {"look": self.look, "upgrade": self.upgrade, "restart": self.restart, "images": self.images}
         own_steps["start_servers"] = self.start_servers
         own_steps |= {it: functools.partial(self._reach_files, it) for it in _STEPS_ON_FILES}
-        if on_own_host := own_steps.get(wanted[0]):
-            return on_own_host()
-        path = Path(constants.DEFAULT_LOCAL_TMP, f"redis_ha_batch_{self.start['began_s']}")
-        kept = json.loads(path.read_text("utf-8")) if path.exists() else {}
+        own_steps["plan"] = self._plan
+        if on_own_host := own_steps.get(str(wanted[0])):
+            result = on_own_host()
+            return self._deferred(result) if result.get("failed") and wanted[0] in _MAINTENANCE else result
+        kept = json.loads(self._batch_file.read_text("utf-8")) if self._batch_file.exists() else {}
         progress = parse(Progress, kept.get("progress"))
         if self.variables["inventory_hostname"] not in progress.batch.hosts:
             batch = parse(Batch, require_keys(self.value_of("__rolling_batch"), Batch.__annotations__))
@@ -76,16 +86,67 @@ class ActionModule(UpgradeAction):
         # The output is about the whole batch, so it needs no host's name above it.
         self._task = self._task.copy(exclude_tasks=True)
         self._task.run_once = True
-        results = kept.get("results", {})
-        if (key := " ".join(wanted)) not in results:
-            results[key] = self._run_steps(wanted, progress)
-            try:
-                replace_file(path, json.dumps({"progress": asdict(progress), "results": results}), 0o600)
-            except OSError as error:
-                # By default this folder is on the disk of the state file. The summary must not need room there.
-                if wanted not in (["save_held"], ["stop"]):
-                    return {"failed": True, "msg": f"{path} cannot be written: {error.strerror}."}
-        return {**self._module_warnings_and_diff, **results[key]}
+        return self._run_batch([wanted] if isinstance(wanted[0], str) else wanted, progress, kept.get("results", {}))
+
+    @property
+    def _batch_file(self) -> Path:
+        return Path(constants.DEFAULT_LOCAL_TMP, f"redis_ha_batch_{self.start['began_s']}")
+
+    def _run_batch(self, lists: Sequence[list[str]], progress: Progress, results: dict[str, Any]) -> dict[str, Any]:
+        """Run each list of steps that has no entry in ``results`` yet, until one fails or a server is late."""
+        path, ran = self._batch_file, []
+        result: dict[str, Any] = {}
+        for steps in filter(None, lists):
+            if (key := " ".join(steps)) not in results:
+                results[key] = self._run_steps(steps, progress)
+                try:
+                    replace_file(path, json.dumps({"progress": asdict(progress), "results": results}), 0o600)
+                except OSError as error:
+                    # By default this folder is on the disk of the state file. The summary must not need room there.
+                    if steps not in (["save_held"], ["stop"]):
+                        return {"failed": True, "msg": f"{path} cannot be written: {error.strerror}."}
+            result |= results[key]
+            ran += steps
+            if result.get("failed") or (steps == ["verify"] and result["is_late"]):
+                break
+        if "is_late" in results[key]:
+            result["ran"] = ran
+        else:
+            # Ansible prints every key of a failure.
+            result.pop("is_late", None)
+        return {**self._module_warnings_and_diff, **result}
+
+    def _plan(self) -> dict[str, Any]:
+        """Look at the nodes' files, and show and return the plan. Record its start if nothing has to come first."""
+        asked = {**self.value_of("__rolling_asked"), **self.value_of("__rolling_looks"), "answers": []}
+        # Only the look at the hosts has shown which files are mounted into containers.
+        seen = self._reach_files("look_at_files", decide(asked, "rolling_plan"))
+        plan = json.loads(json.dumps(decide({**asked, **seen}, "rolling_plan")))
+        lines = [printable(line) for line in plan["lines"]]
+        self.terminal.show_lines(lines)
+        is_ready = not (plan["refusal"] or self.guard["approval"]["is_needed"] or plan["wrong_roles"])
+        is_stored = is_ready and not (self.guard["check_mode"] or plan["keeps_state_file"])
+        if is_stored and (failure := self.store_state(plan["state"])):
+            return {"failed": True, "msg": failure}
+        return {**plan, "msg": lines, "is_ready": is_ready}
+
+    def _cause_file(self, host: str) -> Path:
+        key = hashlib.sha256(f"{self.start['began_s']} {host}".encode()).hexdigest()
+        return Path(constants.DEFAULT_LOCAL_TMP, f"redis_ha_cause_{key}")
+
+    def _deferred(self, failed: dict[str, Any]) -> dict[str, Any]:
+        """Leave the cause of a failed maintenance to the run's last task, because Ansible prints every key of a failure."""
+        try:
+            replace_file(self._cause_file(self.variables["inventory_hostname"]), self.mask(failure_of(failed)), 0o600)
+        except OSError:
+            return failed
+        return {**{key: failed[key] for key in _KEPT_OF_A_FAILURE if key in failed}, "msg": DEFERRED}
+
+    def _failures_on(self, host: str, variables: Result) -> Result:
+        """Return the messages of the host's failed tasks, by their stage."""
+        path = self._cause_file(host)
+        of_hooks: Result = self.mask(variables.get(TASK_FAILURES) or {})
+        return {**of_hooks, "maintenance": path.read_text("utf-8")} if path.exists() else of_hooks
 
     def _run_steps(self, wanted: Sequence[str], progress: Progress) -> dict[str, Any]:
         """Run the steps, which change ``progress``. Return the result of the task."""
@@ -107,7 +168,7 @@ class ActionModule(UpgradeAction):
             whys=[it for it in whys if it.run_began_s == str(self.start["began_s"])],
         )
         lost = [host for host in hosts if host not in self.variables["ansible_play_batch"]]
-        steps.note_hosts(lost, {host: self.mask(it.get(TASK_FAILURES) or {}) for host, it in hosts.items()})
+        steps.note_hosts(lost, {host: self._failures_on(host, it) for host, it in hosts.items()})
         if wanted == ["save_held"]:
             with contextlib.suppress(StopError):
                 # After a failure of Ansible's own, a copy may be left.
@@ -122,16 +183,17 @@ class ActionModule(UpgradeAction):
         except StopError as error:
             with contextlib.suppress(StopError):
                 steps.run("put_back")
-            return {"failed": True, "msg": str(error)}
+            # The run's last task tells the first failure.
+            return {"failed": True, "msg": DEFERRED if str(error) == progress.failure else str(error)}
         return {"is_late": bool(progress.late_s), **({"changed": True} if self._files.has_written else {})}
 
     @functools.cached_property
     def _files(self) -> HostFiles:
         return HostFiles(self, self.variables)
 
-    def _reach_files(self, step: str) -> dict[str, Any]:
+    def _reach_files(self, step: str, asked: Result | None = None) -> dict[str, Any]:
         """Look at, copy, restore or correct the ``files`` in the variable ``__rolling_files``, for the plan or the failback."""
-        asked = self.value_of("__rolling_files")
+        asked = asked or self.value_of("__rolling_files")
         files = [parse(NodeFile, it) for it in asked["files"]]
         if step == "put_back_files" or not files:
             answers = self._files.run_script(dict.fromkeys(files, "put_back"))

@@ -20,13 +20,13 @@ description:
   - Serves the role P(redis_ha.sentinel.rolling#role). Runs the modules of each step, and writes the state file.
   - Reads the role's own variables. The first host of a batch does the work, and the others get its result.
   - The steps V(look), V(upgrade), V(restart), V(start_servers), V(await_start) and V(explain) run on each host itself.
-    In check mode, the role runs only V(look).
+  - In check mode, the role runs only V(look) and V(plan).
 options:
   steps:
     description:
-      - The steps to run, in this order.
+      - The steps to run, in this order, or lists of them. After a late server, the remaining lists are left out.
     type: list
-    elements: str
+    elements: raw
     required: true
 """
 
@@ -38,11 +38,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-answers:
-  description: What each host has shown about its servers' files.
-  returned: by the step C(look_at_files)
+ran:
+  description: The steps that have run.
+  returned: by the steps of a batch
   type: list
-  elements: dict
+  elements: str
 is_late:
   description: Whether the wait for the servers has seen no progress, so that the hosts must be asked why.
   returned: by the steps of a batch

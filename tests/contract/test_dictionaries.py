@@ -53,7 +53,7 @@ KEYS = {
     **{f"{it}/main __{it}_seen": INPUT_KEYS[it] for it in ("drill", "failover", "fleet", "move_back", "recover")},
     "replace_host/main __replace_host_results": INPUT_KEYS["replace_host"],
     "rolling/main __rolling_asked": set(INPUT_KEYS["rolling_plan"]) - LOOKS,
-    "rolling/main __rolling_looks": LOOKS,
+    "rolling/main __rolling_looks": ["looks"],
     "rolling/main __rolling_seen_at_the_end": INPUT_KEYS["rolling_give_back"],
     "rolling/main __rolling_batch": Batch.__annotations__,
     "rolling/main __rolling_servers": ["servers", "unmatched_pids"],
@@ -80,7 +80,7 @@ INLINE = {
     "precheck": "error, failed",
     "recover": "artifact, masters",
     "replace_host": "failed",
-    "rolling": "answers, failure, looks answers, maintained, msg error, options",
+    "rolling": "failure, looks answers, maintained, msg error, options",
 }
 """The keys of the dictionaries that stand inside a template."""
 
@@ -159,8 +159,9 @@ def test_run_with_a_misspelt_key_fails_and_names_it():
 
 
 def test_rolling_role_names_every_step_and_no_other():
-    named = set(", ".join(re.findall(r"steps: \[(.*)\]", ROLLING_TASKS)).split(", "))
-    steps = {*STEPS, "look_at_files", "copy_files", "put_back_files", "correct_roles", "start_servers"}
+    text = ROLLING_TASKS + (ROLES / "rolling/vars/main.yml").read_text()
+    named = set(", ".join(re.findall(r"(?:steps\w*:|  -) \[(.*)\]", text)).split(", "))
+    steps = {*STEPS, "plan", "copy_files", "put_back_files", "correct_roles", "start_servers"}
     assert (
         named - {"look", "upgrade", "restart", "images", "await_start", "save_held", "explain", "stop"},
         set(ALWAYS) - steps,

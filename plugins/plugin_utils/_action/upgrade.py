@@ -35,11 +35,7 @@ class UpgradeAction(OwnHostAction):
         is_ready = look.has_answered and look.checksum and not (look.has_before_tasks or self.start["is_dry_run"])
         if not is_ready or packages.servers_without_package(look):
             return {}
-        subset = {"gather_subset": ["!all", "!min", "pkg_mgr"]}
-        facts = self._execute_module("ansible.legacy.setup", subset, task_vars=self.variables)
-        manager = facts.get("ansible_facts", {}).get("ansible_pkg_mgr")
-        self.variables = {**self.variables, "ansible_facts": {**self.variables["ansible_facts"], "pkg_mgr": manager}}
-        tried = facts if facts.get("failed") else self._upgrade(look, is_trial=True)
+        tried = self._upgrade(look, is_trial=True)
         if tried.get("failed"):
             return {"has_asked_packages": True, "upgrade_failure": self.mask(failure_of(tried))}
         # The new lists have the versions that the plan names.
@@ -60,8 +56,17 @@ class UpgradeAction(OwnHostAction):
         self.terminal.show_lines([f"Warning: On {host}, {it}" for it in installed.get("doubts", ()) if it not in told])
         return installed if installed.get("failed") else {**seen, "changed": installed["changed"]}
 
+    def _detect_package_manager(self) -> dict[str, Any]:
+        subset = {"gather_subset": ["!all", "!min", "pkg_mgr"]}
+        facts: dict[str, Any] = self._execute_module("ansible.legacy.setup", subset, task_vars=self.variables)
+        manager = facts.get("ansible_facts", {}).get("ansible_pkg_mgr")
+        self.variables = {**self.variables, "ansible_facts": {**self.variables["ansible_facts"], "pkg_mgr": manager}}
+        return facts
+
     def _upgrade(self, look: Look, is_trial: bool = False) -> dict[str, Any]:
         """Refresh the lists, and install the packages. A trial only asks the package manager whether it would."""
+        if (facts := self._detect_package_manager()).get("failed"):
+            return facts
         if (refreshed := self._refresh_lists()).get("failed"):
             return {**refreshed, "msg": refreshed.get("stderr") or refreshed.get("msg")}
         skipped_repositories = refreshed.get("skipped_repositories")

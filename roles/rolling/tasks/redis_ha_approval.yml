@@ -2,6 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+- name: Fail if the plan is refused
+  redis_ha.sentinel.say:
+    failure: "{{ rolling_plan.refusal }}"
+    defer_remedy: true
+  when: rolling_plan.refusal | length > 0
+
 - name: Forget any earlier answer
   ansible.builtin.import_role:
     name: redis_ha.sentinel.window
@@ -25,3 +31,10 @@
   vars:
     __rolling_files: {files: "{{ rolling_plan.wrong_roles }}", sentinels: "{{ rolling_plan.sentinels }}"}
   when: rolling_plan.wrong_roles | length > 0 and not __rolling_guard.check_mode
+
+- name: Record the start of the maintenance
+  redis_ha.sentinel.record_moves:
+    window: "{{ __rolling_run }}"
+    state: "{{ rolling_plan.state }}"
+  when: not rolling_plan.keeps_state_file
+  changed_when: false

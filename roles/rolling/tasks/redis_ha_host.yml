@@ -7,7 +7,8 @@
 # becomes unreachable, Ansible runs no further task, and the summary is printed as it exits.
 #
 # The action rolling_steps talks to the servers. With "throttle", the first host of a batch does that, and the others get
-# its result. With run_once, they would miss "rescue".
+# its result. With run_once, they would miss "rescue". Each task prints three lines, so a task takes all steps up to the
+# next tasks of the user. vars/main.yml lists the steps.
 - name: Read the options for this host
   redis_ha.sentinel.guard:
     role: rolling
@@ -22,69 +23,37 @@
   module_defaults:
     group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
   block:
-    - name: Finish what an interrupted run has left
+    - name: "Check that the deployment can do without the host{{ '' if __rolling_has_before_tasks else ', and drain it' }}"
       redis_ha.sentinel.rolling_steps:
-        steps: [copy_to_finish, finish, put_back]
-      throttle: 1
-      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
-      become: false
-      when: inventory_hostname in __rolling_plan.interrupted
-
-    # This also copies redis.conf. A switchover rewrites it, which would erase the edits that are waiting for the restart.
-    - name: Check that the deployment can do without the host
-      redis_ha.sentinel.rolling_steps:
-        steps: [check, copy_without_hook]
+        steps:
+          - "{{ __rolling_steps_to_finish if inventory_hostname in __rolling_plan.interrupted else [] }}"
+          - "{{ __rolling_steps_to_check }}"
+          - "{{ [] if __rolling_has_before_tasks else __rolling_steps_to_drain }}"
       throttle: 1
       delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
       register: __rolling_visit
 
-    - name: Go on to rolling_before_tasks
-      ansible.builtin.include_tasks: redis_ha_before.yml
-      vars:
-        __rolling_stage: before
-      when: __rolling_options.before_tasks | length > 0
-
-    # Sentinel promotes a cordoned node last. If the run stops, the cordon stays.
-    # This also restores redis.conf, waits for any append-only file that is being rewritten, and starts to watch the nodes.
-    - name: "{{ 'Cordon the host, and move any master off it' if __rolling_options.cordon | default(false) else 'Move any master off the host' }}"
-      redis_ha.sentinel.rolling_steps:
-        steps: [drain, put_back_with_role, wait_for_aof, watch]
-      throttle: 1
-      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
-      become: false
-      register: __rolling_visit
-
-    # The restart, the reboot, the upgrade, or your own tasks.
-    - name: Go on to rolling_maintenance_tasks
-      ansible.builtin.include_tasks: "{{ __rolling_maintenance_file }}"
+    # The restart, the reboot, the upgrade, or your own tasks. redis_ha_before.yml runs your first tasks and the drain
+    # before them.
+    - name: Go on to the maintenance
+      ansible.builtin.include_tasks: "{{ __rolling_maintenance_file if 'drain' in __rolling_visit.ran | default(['drain']) else 'redis_ha_before.yml' }}"
       vars:
         __rolling_stage: maintenance
 
     - name: Wait until every server is back, and run the post-check
       redis_ha.sentinel.rolling_steps:
-        steps: [verify]
+        steps:
+          - [verify]
+          - "{{ [] if __rolling_has_after_tasks else __rolling_steps_to_release }}"
       throttle: 1
       delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
       register: __rolling_visit
 
-    # If a server is late, redis_ha_late.yml asks its host why and finishes the wait, before it goes on to your tasks.
-    # That file also asks a host with containers for their images.
-    - name: Go on to rolling_after_tasks
-      ansible.builtin.include_tasks: redis_ha_{{ 'late' if __rolling_visit.is_late | default(false) or __rolling_has_containers else 'hook' }}.yml
-      vars:
-        __rolling_stage: after
-      when: __rolling_visit.is_late or __rolling_has_containers or __rolling_options.after_tasks | length > 0
-
-    # This also lifts the run's cordon, and takes out the role that the run has lent to a read-only redis.conf.
-    - name: Compare the servers with what they were, and record the host as done
-      redis_ha.sentinel.rolling_steps:
-        steps: [prove, restore_sentinel_edits, check_folders, check_takeover, copy_to_uncordon, uncordon, put_back, release]
-      throttle: 1
-      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
-      become: false
-      register: __rolling_visit
+    - name: Go on to any late server, and to rolling_after_tasks
+      ansible.builtin.include_tasks: redis_ha_after.yml
+      when: "'release' not in __rolling_visit.ran"
   rescue:
     - name: Save the error
       redis_ha.sentinel.keep:

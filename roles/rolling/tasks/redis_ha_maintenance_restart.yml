@@ -2,13 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Maintain the host with a restart
-  block:
-    - name: Restart the services
-      redis_ha.sentinel.rolling_steps:
-        steps: [restart]
-      become: true
-      register: __rolling_restart
-  rescue:
-    - name: Save the error
-      ansible.builtin.import_tasks: redis_ha_task_failure.yml
+- name: Restart the services
+  redis_ha.sentinel.rolling_steps:
+    steps: [restart]
+  become: true
+  register: __rolling_restart

@@ -2,23 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Maintain the host with an upgrade
-  block:
-    - name: Detect the package manager
-      ansible.builtin.setup:
-        gather_subset: ["!all", "!min", pkg_mgr]
+- name: Refresh the lists of packages, and install the new versions
+  redis_ha.sentinel.rolling_steps:
+    steps: [upgrade]
+  become: true
+  register: __rolling_upgrade
 
-    - name: Refresh the lists of packages, and install the new versions
-      redis_ha.sentinel.rolling_steps:
-        steps: [upgrade]
-      become: true
-      register: __rolling_upgrade
-
-    - name: Restart the services
-      redis_ha.sentinel.rolling_steps:
-        steps: [restart]
-      become: true
-      register: __rolling_restart
-  rescue:
-    - name: Save the error
-      ansible.builtin.import_tasks: redis_ha_task_failure.yml
+- name: Restart the services
+  ansible.builtin.import_tasks: redis_ha_maintenance_restart.yml

@@ -52,7 +52,6 @@ __rolling_asked:
 # What the plan has then seen on the hosts.
 __rolling_looks:
   looks: "{{ dict(rolling_plan.hosts | zip(rolling_plan.hosts | map('extract', hostvars) | map(attribute='__rolling_host', default={}))) }}"
-  answers: "{{ __rolling_seen_files.answers | default([]) }}"
 # The plan, as the hosts read it.
 __rolling_plan: "{{ hostvars[__rolling_start.planner | default(inventory_hostname)].rolling_plan | default({}) }}"
 __rolling_servers:
@@ -61,6 +60,21 @@ __rolling_servers:
 __rolling_old_dependents: "{{ __rolling_plan.state.dependents[inventory_hostname] | default([]) }}"
 __rolling_has_containers: "{{ __rolling_host.facts.container | default([]) | length > 0 }}"
 __rolling_old_versions: "{{ __rolling_plan.state.packages[inventory_hostname] | default({}) }}"
+
+# The steps of a batch, in their order.
+__rolling_steps_to_finish: [copy_to_finish, finish, put_back] # What an interrupted run has left.
+# A switchover rewrites redis.conf, which would erase the edits that are waiting for the restart. So the file is copied.
+__rolling_steps_to_check: [check, copy_without_hook]
+# The drain also cordons the host, if that is asked for. If the run stops, the cordon stays.
+__rolling_steps_to_drain: [drain, put_back_with_role, wait_for_aof, watch]
+# These also lift the run's cordon, and take out the role that the run has lent to a read-only redis.conf.
+__rolling_steps_to_release: [prove, restore_sentinel_edits, check_folders, check_takeover, copy_to_uncordon, uncordon, put_back, release]
+# If one host of a batch has further tasks, all of them wait for these.
+__rolling_has_before_tasks: >-
+  {{ ansible_play_batch | default([]) | map('extract', hostvars) | map(attribute='__rolling_guard.options.before_tasks', default='') is any }}
+__rolling_has_after_tasks: >-
+  {{ ansible_play_batch | map('extract', hostvars) | map(attribute='__rolling_guard.options.after_tasks', default='') is any
+     or ansible_play_batch | map('extract', hostvars) | map(attribute='__rolling_host.facts.container', default=[]) is any }}
 
 # What is known about a batch of hosts before its first step.
 __rolling_batch:

@@ -364,7 +364,7 @@ def test_each_step_is_shown_once_where_it_happens(workspace: Workspace, tmp_path
         "Compare the servers with what they were, and record the host as done",
     )
     assert tuple(re.findall(rf"^TASK \[.* : ({'|'.join(steps)})\]", run.stdout, re.MULTILINE)) == steps
-    assert [run.result(it)["changed"] for it in ("Record the start", "Cordon the host")] == [False, True]
+    assert [run.result(it)["changed"] for it in ("Show the order", "Cordon the host")] == [False, True]
     assert run.result("Hook before")["group_names"] == ["redis_ha_rolling_now"]
 
 

@@ -20,8 +20,6 @@ from lab.transcripts.situations import FAILOVER, LOGIN, POSTCHECK, ROLLING
 
 pytestmark = pytest.mark.timeout(1200)
 
-LINES_OF_1_7_0 = 190
-"""What that release prints for the green run below, without the lines that only a slow task prints."""
 CUT_SHORT = "Ansible has ended the run before its last task."
 CTRL_C = shlex.join(["python", "-I", ctrl_c.__file__])
 MOVED = "192.0.2.21:6379 (redis-1) -> 192.0.2.22:6379 (redis-2)"
@@ -52,13 +50,16 @@ def test_green_rolling_maintenance(site, snapshot):
     status, output = site.type(command)
     assert transcript(command, status, output, with_tasks=True) == snapshot(extension_class=TextFile)
     progress = re.findall(r"^ +\d+\.\d s  ", output, re.MULTILINE)
-    assert len(output.splitlines()) - len(progress[3:]) <= 1.35 * LINES_OF_1_7_0, output
+    assert len(output.splitlines()) - len(progress[3:]) <= 160, output
 
 
 def test_failed_rolling_maintenance(site, snapshot):
     site.restarter.refuses.add(site.deployment.master().host)
     command = f"{LOGIN} {ROLLING}"
-    assert transcript(command, *site.type(command), with_tasks=True) == snapshot(extension_class=TextFile)
+    status, output = site.type(command)
+    assert transcript(command, status, output, with_tasks=True) == snapshot(extension_class=TextFile)
+    *others, last = re.split(r"^TASK ", output, flags=re.MULTILINE)
+    assert ["it does not start" in it for it in (*others, last)] == [False] * len(others) + [True], output
 
 
 def test_rolling_maintenance_that_is_cut_short_shows_commands_that_work(site):

@@ -3,7 +3,7 @@
 
 """The steps before and after the maintenance of a batch: the hosts that are taken down together.
 
-roles/rolling/tasks/redis_ha_host.yml gives their order.
+roles/rolling/vars/main.yml gives their order.
 
 This module is private to the collection redis_ha.sentinel.
 """
