@@ -110,6 +110,9 @@ def agrees(name: str, saved: Values, running: Values) -> Optional[bool]:
     if name.startswith(RULES) and f"{USER}default" in running and None in (value, runs):
         # The user's login tells that difference.
         return True
+    if value is None and runs == "":
+        # A rewrite leaves out an empty value, because it is the default.
+        return True
     if value is None or runs is None or is_masked(runs):
         return None
     if value != runs and name.startswith(RULES):

@@ -40,6 +40,7 @@ hash-max-ziplist-entries 64
 client-output-buffer-limit slave 1gb 512mb 60
 notify-keyspace-events xE
 unixsocketperm 0770
+pidfile ""
 loglevel WARNING
 appendfilename 'my data.aof'
 masterauth "gänse füßchen"

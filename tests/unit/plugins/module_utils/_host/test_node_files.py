@@ -138,3 +138,11 @@ def test_only_a_note_shows_every_edit_of_a_file_that_is_newer_than_the_node(serv
     assert server.ask(writes_note=writes_note)["knows_every_edit"]
     server.file.write_text("dir ./\n")
     assert server.ask()["knows_every_edit"] == writes_note
+
+
+def test_empty_value_that_a_rewrite_has_left_out_is_no_edit(server):
+    server.settings["pidfile"] = ""
+    server.file.write_text('hz 10\npidfile ""\n')
+    assert server.kinds() == {}
+    server.file.write_text("hz 10\n")
+    assert server.kinds() == {}
