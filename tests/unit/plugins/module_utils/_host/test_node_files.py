@@ -26,8 +26,13 @@ class Server:
 
     def running(self):
         settings = [word for pair in self.settings.items() for word in pair]
-        replies = [settings, ["user default on nopass ~* +@all"], [], self.calls]
-        client = SimpleNamespace(query_many=lambda *_asked, **_how: replies, close=lambda: None)
+        replies = {"GET": settings, "USERS": ["default"], "commandstats": self.calls}
+
+        def answer(questions, *_timeout, **_how):
+            users = ["user default on nopass ~* +@all"]
+            return [users if it == ("ACL", "LIST") else replies.get(it[1], []) for it in questions]
+
+        client = SimpleNamespace(query_many=answer, close=lambda: None)
         view = SimpleNamespace(address="a", config={}, info={"run_id": "1"}, compatible_version=(7, 0, 0))
         return {**_of_node(SimpleNamespace(node=lambda _address: client), view, "salt"), "salt": "salt"}
 
