@@ -96,6 +96,7 @@ class _NodeFiles:
         except ValueError:
             note = None
         self.note = note if isinstance(note, dict) and note.get("format") == NOTE_FORMAT else {}
+        self.noted = self.note if self.note.get("run_id") == node.run_id else {}
         self.salt = self.note.get("salt") or os.urandom(16).hex()
 
     def answer(self, asked: Mapping[str, Any]) -> Dict[str, Any]:
@@ -113,9 +114,10 @@ class _NodeFiles:
         differences = compare(lines, options, self.node, known, rewritten)
         saved = saved_values(lines, self.node, self.node.salt)
         state = learned(known, now, saved, self.node, differences, bool(rewritten))
-        if asked["writes_note"]:
-            self._write_note(state, source)
         changed = [it.name for it in differences]
+        shadowed = self._shadowed(source, files, changed)
+        if asked["writes_note"]:
+            self._write_note(state, source, sorted({*shadowed, *self._settings_of(files.included)}))
         sets_default = bool(files.acl_paths) or any(name == "user" and it[:1] == ["default"] for name, it in lines)
         role = next((words for name, words in reversed(lines) if name == "replicaof"), [])
         return {
@@ -129,7 +131,7 @@ class _NodeFiles:
             "may_rewrite": self._may_rewrite(saved, files),
             "has_aclfile": bool(files.acl_paths),
             "has_command_line": ".conf" in self.launch.command and "$" not in self.launch.command,
-            "shadowed": self._shadowed(source, files),
+            "shadowed": shadowed,
         }
 
     def _resolved(self, lines: Sequence[Line]) -> List[Line]:
@@ -139,8 +141,7 @@ class _NodeFiles:
 
     def _known(self, files: Files, now: State) -> State:
         """Return the last known state: the files themselves if the node has started from them, or else the note's."""
-        started_s, note = self.machine.started_s(self.launch.pid), self.note
-        noted = note if note.get("run_id") == self.node.run_id else {}
+        started_s, noted = self.machine.started_s(self.launch.pid), self.noted
 
         def are_old(paths: Sequence[str]) -> bool:
             # A node may have restarted since a killed run, but never from its copy.
@@ -166,12 +167,13 @@ class _NodeFiles:
         then = then if then.get("text") == fingerprint(self.salt, copy) else {}
         return judge(self._alone(self.copy)[0], *self._alone(self.file), may_be_rewrite, then, self.salt)
 
-    def _write_note(self, state: State, source: str) -> None:
+    def _write_note(self, state: State, source: str, included: Sequence[str]) -> None:
         copy = self.note.get("copy", {})
         if source == self.file:
             text = fingerprint(self.salt, self.machine.read(source))
             copy = {"text": text, **circumstances(*self._alone(source), self.salt)}
         note = {"format": NOTE_FORMAT, "run_id": self.node.run_id, **state._asdict(), "copy": copy}
+        note["included"] = included
         if note != self.note:
             self.machine.try_to_write(f"{self.file}.redis_ha_note", json.dumps(note), f"{self.file}.redis_ha_new")
 
@@ -180,9 +182,17 @@ class _NodeFiles:
         is_included = any(name in ("user", "loadmodule") for name, _words in files.included)
         return not is_included and self.node.values.get("loadmodule") in (None, saved.get("loadmodule"))
 
-    def _shadowed(self, source: str, files: Files) -> List[str]:
-        """Return the settings of included files for which a rewrite has appended another value, which wins."""
-        tail = parse(self.machine.read(source).partition(SIGNATURE)[2])
-        appended, included, last = (values_of(it, "") for it in (tail, files.included, files.lines))
-        names = (it for it in sorted(included) if it in self.node.values and not is_of_user(it))
-        return [it for it in names if included[it] not in (appended.get(it, included[it]), last[it])]
+    def _settings_of(self, lines: Sequence[Line]) -> List[str]:
+        return [it for it in values_of(lines, "") if it in self.node.values and not is_of_user(it)]
+
+    def _shadowed(self, source: str, files: Files, changed: Sequence[str]) -> List[str]:
+        """Return the settings whose edit in an included file has no effect, because a rewrite has saved the old value."""
+        _head, signature, tail = self.machine.read(source).partition(SIGNATURE)
+        appended, included, last = (values_of(it, "") for it in (parse(tail), files.included, files.lines))
+        edited = [
+            it
+            for it in self._settings_of(files.included)
+            if included[it] not in (appended.get(it, included[it]), last[it])
+        ]
+        deleted = set(self.noted.get("included", ()) if signature else ()).intersection(last) - {*included, *changed}
+        return sorted({*edited, *deleted})

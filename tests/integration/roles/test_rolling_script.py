@@ -185,6 +185,14 @@ def test_included_setting_overridden_by_earlier_config_rewrite_is_reported(
     master.config_path.write_text(master.config_path.read_text().replace("maxmemory 100mb\n", ""))
     assert (NodeFiles(master).comparison().shadowed, restarted(master)[0]) == ((), 200)
 
+    files = NodeFiles(master)
+    master.command("CONFIG", "REWRITE")
+    assert files.comparison(writes_note=True).shadowed == ()
+    limits.write_text("maxmemory 200mb\n")
+    assert [files.comparison(writes_note=True).shadowed for _run in range(2)] == [("timeout",)] * 2
+    master.config_path.write_text(master.config_path.read_text().replace("timeout 300\n", ""))
+    assert (files.comparison().shadowed, files.kinds()) == ((), {"timeout": "pending"})
+
 
 def test_repeating_same_config_edit_after_killed_run_causes_no_conflict(pair: tuple[Process, Process]) -> None:
     master, replica = pair

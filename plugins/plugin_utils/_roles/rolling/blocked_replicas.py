@@ -15,13 +15,16 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 
+from ....module_utils._host.comparison import PENDING, is_of_user
 from ....module_utils._model.abridged import abridged
 from ..._records.health import Health
 from ..._records.parser import parse
+from ..pending_edits import Difference
 from .groups import MasterGroup
 from .state_file import Record
 
 FIT_REPLICAS = "fit_replicas"
+_USERS = "takeover_users"
 
 
 @dataclass(frozen=True)
@@ -132,6 +135,14 @@ def judge_batch(
         f"change is meant for this host only, add {FIT_REPLICAS} to waivers."
     )
     return " ".join([*failures, advice]) if failures else "", warnings
+
+
+def with_edited_users(blocker: Blocker, differences: Iterable[Difference]) -> Blocker:
+    """Replace the advice to copy the master's users if only an edit has changed them, because that would undo it."""
+    if blocker.error != _USERS or {it.kind for it in differences if is_of_user(it.name)} != {PENDING}:
+        return blocker
+    remedy = f"The restart has applied an edit of the users. If you meant it, add {_USERS} to waivers; if not, undo it."
+    return replace(blocker, remedy=remedy)
 
 
 def without_priority(address: str) -> Blocker:

@@ -16,7 +16,14 @@ from ....module_utils._model.wording import with_verb
 from ..._records.health import Topology
 from ..._records.parser import parse
 from . import servers
-from .blocked_replicas import FIT_REPLICAS, judge_batch, other_settings, read_blockers, without_priority
+from .blocked_replicas import (
+    FIT_REPLICAS,
+    judge_batch,
+    other_settings,
+    read_blockers,
+    with_edited_users,
+    without_priority,
+)
 from .edits import files_of
 from .erased import dropped_values
 from .losses import Change, Stock, changes_between, losses, refused_questions, seen_from_hosts, stock_before
@@ -97,6 +104,7 @@ def check_takeover(turn: Turn) -> None:
     tolerated = [it.address for it in blockers] if FIT_REPLICAS in batch.waivers else record.blocked_before
     differences = [(node, it) for node in masters for it in record.differences.get(node, ())]
     dropping = [node for node, it in differences if it.kind in (UNSAVED, UNKNOWN)]
+    blockers = [with_edited_users(it, record.differences.get(it.address, ())) for it in blockers]
     failure, warnings = judge_batch(
         groups, blockers, batch.hosts, later_hosts, tolerated, record.masters.values(), dropping
     )

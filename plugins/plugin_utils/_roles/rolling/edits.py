@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Callable
 
-from ....module_utils._model.abridged import abridged
+from ....module_utils._model.abridged import abridged, grouped
 from ..pending_edits import Answer, NodeFile
 from .groups import MasterGroup, Node
 from .look import Look
@@ -114,15 +114,22 @@ def _findings(answer: Answer, maintained: Sequence[str]) -> Iterator[str]:
         yield f"the server may not replace {', '.join(lent)}, so the run writes its role there until the host is done"
     if unsaved := [file for file in restarted if file not in lent]:
         yield f"the server may not replace {', '.join(unsaved)}, so it restarts with the role that is written there"
-    if names := dict.fromkeys(name for it in answer.comparisons.values() for name in it.shadowed):
-        yield (
-            f"the included files have no effect on {', '.join(names)}, which an earlier CONFIG REWRITE has saved at "
-            "the end of redis.conf. Delete the lines for these settings from the end of that file."
-        )
     files = [file for file in answer.files.unreachable if file not in read_only]
     if answer.failure or files:
         why = answer.failure or f"{', '.join(files)} may be in a container, missing, another user's, or not writable"
         yield f"cannot keep pending edits of its configuration, so a switchover may erase them: {why}"
+
+
+def shadowed_edits(answers: Iterable[Answer]) -> list[str]:
+    """Warn of the edits of included files that no restart will apply."""
+    found = (
+        (it.item.host, ", ".join(seen.shadowed)) for it in answers for seen in it.comparisons.values() if seen.shadowed
+    )
+    return [
+        f"On {abridged(hosts)}, the included files have no effect on {names}, which an earlier CONFIG REWRITE has saved "
+        "in redis.conf. Delete the lines for these settings from that file, and run again."
+        for names, hosts in grouped(found).items()
+    ]
 
 
 def unsaved_role_warnings(

@@ -28,7 +28,17 @@ from ..kinds import READY_MADE, kind_of
 from ..pending_edits import Answer
 from .blocked_replicas import Repair, hidden_losses, plan_repairs, read_blockers, reopen_hosts
 from .due import lasting_doubts, with_due_hosts
-from .edits import Mount, files_of, find_mounts, left_out, sentinel_files, survey, unsaved_role_warnings, with_mounts
+from .edits import (
+    Mount,
+    files_of,
+    find_mounts,
+    left_out,
+    sentinel_files,
+    shadowed_edits,
+    survey,
+    unsaved_role_warnings,
+    with_mounts,
+)
 from .groups import MasterGroup, RefusalError, Sentinel, cordoned_hosts, read_groups, with_stopped_sentinels
 from .inventory import (
     hosts_found_indirectly,
@@ -200,7 +210,7 @@ def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
     warnings = [f"Warning: {refused}"] if refused else []
     warnings += [*warn_of_unmatched_sentinels(groups), *(repair.warning for repair in repairs)]
     warnings += [f"Warning: {obstacle}" for obstacle in shared_machine_obstacles(groups, in_turn)]
-    doubts += [*unsaved_roles, *failed_save_warnings(inputs.masters, groups, in_turn)]
+    doubts += [*unsaved_roles, *shadowed_edits(answers), *failed_save_warnings(inputs.masters, groups, in_turn)]
     doubts += limit_warnings(groups, in_turn, inputs.selected)
     compared = [
         it for it in answers if it.item.host in (*wanted, *record.skipped) and kind_of(inputs.maintenance).compares

@@ -1234,9 +1234,9 @@ def test_plan_checks_selected_hosts_and_reports_where_pending_config_edits_are_k
         "roleless": {},
         "mounts": {},
     }
-    assert found["lines"][3].startswith(
-        "redis-1: the included files have no effect on hz, which an earlier CONFIG REWRITE"
-    )
+    (note,) = (it for it in found["notes"] if "included" in it)
+    assert note.startswith("On redis-1, the included files have no effect on hz, which an earlier CONFIG REWRITE")
+    assert f"Warning: {note}" in found["lines"]
     assert (
         found["lines"][-1]
         == "redis-3: cannot keep pending edits of its configuration, so a switchover may erase them: Missing sudo password"

@@ -10,7 +10,11 @@ import json
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.differences import only_in_memory
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.pending_edits import Answer
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.pending_edits import Answer, Difference
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.blocked_replicas import (
+    Blocker,
+    with_edited_users,
+)
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.plan import plan
 from unit.plugins.plugin_utils._roles.test_rolling import asked, differing, with_files
 from unit.plugins.plugin_utils._roles.test_rolling_losses import MASTER, NODE, SENTINEL, planned, seen, visit
@@ -159,3 +163,18 @@ def test_run_prints_the_sentinel_set_that_it_could_not_send():
 def test_own_play_advises_no_command_that_erases_an_edit_or_keeps_the_node_from_starting(differences, more, command):
     (said,) = only_in_memory("/a", parse(Answer, differing("redis-2", *differences, **more)).comparisons[NODE])
     assert [it for it in ("CONFIG REWRITE", "ACL SAVE") if it in said] == [command] * bool(command)
+
+
+@pytest.mark.parametrize(
+    ("error", "kinds", "is_edit"),
+    [
+        ("takeover_users", ["pending"], True),
+        ("takeover_users", ["pending", "unsaved"], False),
+        ("takeover_users", [], False),
+        ("takeover_memory", ["pending"], False),
+    ],
+)
+def test_advice_for_a_user_does_not_undo_an_edit(error, kinds, is_edit):
+    differences = [Difference("hz", "unsaved", "", ""), *(Difference("rules of user ro", it, "", "") for it in kinds)]
+    remedy = with_edited_users(Blocker(NODE, error, "", "ACL SETUSER"), differences).remedy
+    assert ("If you meant it, add takeover_users" in remedy, "ACL SETUSER" in remedy) == (is_edit, not is_edit)
