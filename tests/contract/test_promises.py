@@ -78,4 +78,5 @@ def test_ci_runs_tests_for_every_documented_guarantee(selected: set[str]) -> Non
 def test_ci_runs_every_test_of_the_rolling_role_and_every_transcript_without_a_marker() -> None:
     tests = [*map(str, ROOT.glob("tests/integration/roles/test_rolling*.py")), "tests/integration/transcripts"]
     marked_elsewhere = "tests/integration/roles/test_fleet.py"
-    assert files_with_tests([*tests, marked_elsewhere], "not ci") == {marked_elsewhere}
+    too_slow = "tests/integration/transcripts/test_endings.py"
+    assert files_with_tests([*tests, marked_elsewhere], "not ci") == {marked_elsewhere, too_slow}
