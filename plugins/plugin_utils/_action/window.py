@@ -62,7 +62,7 @@ _UNFINISHED = {
     "resume": "Resume now, because a switchover that is half done can leave no master.",
     "check": "If no node takes writes, repeat the run at once. That finishes the switchover, or undoes it.",
     "recover": "Repeat the run now, because nodes may still be held or refuse writes.",
-    "drill": "The old master may still be stopped. If so, start it by hand.",
+    "drill": "The old master may still be stopped. If so, start it as a replica once Sentinel reports another master.",
 }
 """What to do if the run has no result for a master, by the role or else by the label of the next command."""
 
