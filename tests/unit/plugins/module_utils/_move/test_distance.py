@@ -137,11 +137,15 @@ def test_hello_is_not_sent_if_an_unforeseen_epoch_makes_it_late() -> None:
     ("kind", "head"), [("kill_after", 0), ("lose_after", 0), ("stall_after", 0), ("late", 0), ("split", 1)]
 )
 def test_one_fault_after_the_demotion_loses_nothing_at_a_distance(kind: str, head: int) -> None:
-    pattern = unsteered()
-    run(pattern, target=R)
-    sent = ["; ".join(map(text, commands)) for _at_s, _to, commands in pattern.exchanges]
+    # At this distance, the phase of Sentinel's timer decides whether the module or Sentinel promotes.
+    for seed in range(1, 20):
+        pattern = unsteered(seed)
+        run(pattern, target=R)
+        sent = ["; ".join(map(text, commands)) for _at_s, _to, commands in pattern.exchanges]
+        if PROMOTE in sent:
+            break
     for number in range(sent.index(TRIGGER), sent.index(PROMOTE) + 3):
-        world = unsteered()
+        world = unsteered(seed)
         world.faults.insert(0, Fault(kind, "", skip=number, delay_s=0.3, head=head))
         with contextlib.suppress(Killed):
             assert_truthful(world, run(world, target=R))

@@ -282,7 +282,9 @@ def look_at(error: LinkError, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]
     pool = ConnectionPool(ConnectionOptions((L0,)))
     try:
         options = {"expected": {}, "max_lag_bytes": 0, "rewrite_config": True, "timeout": 60}
-        module: Any = SimpleNamespace(params={**options, "_watch": {}, "_holds": {}, "_sentinel_set": {}})
+        module: Any = SimpleNamespace(
+            params={**options, "_watch": {}, "_holds": {}, "_sentinel_set": {}, "_enable_aof": None}
+        )
         return wait_for_servers.poll(module, pool)
     finally:
         pool.close()
