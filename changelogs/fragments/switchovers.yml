@@ -20,6 +20,9 @@ bugfixes:
     A held second master is copied and released even if it is saving, or has ``replica-serve-stale-data no``. A release
     that does not reach its configuration file is reported.
   - A Valkey that follows a newer Redis is no longer called an older version.
+  - >-
+    Before Redis 7.2, a switchover with hundreds of users in redis.conf saves the old master's role after the promotion.
+    That rewrite takes seconds, and could leave no master until Sentinel failed over.
 minor_changes:
   - >-
     The collection knows the formats of Redis 8.12 and Valkey 9.2. It names ``sentinel tls-verify-hostnames`` if a

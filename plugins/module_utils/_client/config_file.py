@@ -15,7 +15,9 @@ from .._model.role_changes import RoleChanges, parse_role_changes
 from .connection import NO_FILE, Client, raise_first_error
 
 
-def rewrite_config(client: Client, *first: tuple[object, ...], once: bool = False) -> ReplyError | None:
+def rewrite_config(
+    client: Client, *first: tuple[object, ...], once: bool = False, timeout_s: float | None = None
+) -> ReplyError | None:
     """Send ``CONFIG REWRITE``, and return the node's error reply, or ``None`` if the node has written its file.
 
     Args:
@@ -23,12 +25,13 @@ def rewrite_config(client: Client, *first: tuple[object, ...], once: bool = Fals
         first: Commands whose effect is to be saved. All go out in one write, so that a killed run cannot leave them
             unsaved.
         once: Never send the commands again, even if the server has closed the connection.
+        timeout_s: How long to wait for the replies, if not as long as usual.
 
     Raises:
         LinkError: The node cannot be asked.
         ReplyError: It refuses one of ``first``.
     """
-    *replies, rewritten = client.send([*first, ("CONFIG", "REWRITE")], None, once)()
+    *replies, rewritten = client.send([*first, ("CONFIG", "REWRITE")], timeout_s, once)()
     raise_first_error(replies)
     return rewritten if isinstance(rewritten, ReplyError) else None
 

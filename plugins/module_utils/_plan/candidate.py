@@ -169,6 +169,7 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsub
             *worse_warnings,
             *_risks_to_data(snapshot, old_master, compared[target.address]),
             *_without_successor(snapshot, old_master, target.address, eligibility),
+            *_with_older_successors(snapshot, old_master, target.address, eligibility),
             *_notes_on(compared[target.address]),
         ),
         # The priority of a hidden replica cannot be raised, so it has to be waited for.
@@ -218,6 +219,22 @@ def _without_successor(
             f"no node can replace {target} if it fails: replica-priority is 0 on"
             f" {joined([old_master, *(it.address for it in others)])}.",
             "Add a replica, or give one of these nodes another replica-priority.",
+        )
+    ]
+
+
+def _with_older_successors(
+    snapshot: Snapshot, old_master: Address, target: Address, replicas: list[Eligibility]
+) -> list[str]:
+    """Warn if the next failover can only go to an older version."""
+    others = [old_master] if own_priority(snapshot.node(old_master)) != 0 else []
+    others += [it.address for it in replicas if it.address != target and it.priority]
+    if not (others and all(runs_older_version(snapshot, it, target) for it in others)):
+        return []
+    return [
+        warning(
+            f"each node that can replace {target} runs another version, and skips the commands that it does not know.",
+            f"A failover would lose such writes, so use no new command until the version is the same on {joined(others)}.",
         )
     ]
 

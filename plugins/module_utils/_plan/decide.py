@@ -43,7 +43,7 @@ from .._model.strategy import Strategy
 from .._state.deployment_state import Situation, deployment_state
 from .._state.hosts import NAME_THE_HOST
 from .._state.node_state import is_loading
-from .._state.saving import lacks_config_file
+from .._state.saving import is_slow_to_rewrite, lacks_config_file
 from .candidate import choose_move, require_target_not_avoided
 from .plan import Action, Plan, Repair
 from .strategies import is_down, plan_move
@@ -114,8 +114,15 @@ def _decide(snapshot: Snapshot, request: Request, unsubscribed: Collection[Addre
     misnamed = [] if ANNOUNCED_NAME in request.waivers else check_announced_name(snapshot)
     _require([*failing_starts(snapshot, request.waivers), *misnamed])
     crash = crash_after_demotion(snapshot)
-    risks = (*([warning(crash)] if crash else []), *_risks(snapshot, request, plan))
+    risks = (*([warning(crash)] if crash else []), *_risks(snapshot, request, plan), *_slow_rewrite(snapshot, plan))
     return replace(plan, notes=(*notes, *risks, *_failed_rewrites(snapshot.node(old_master), request), *plan.notes))
+
+
+def _slow_rewrite(snapshot: Snapshot, plan: Plan) -> list[str]:
+    if not is_slow_to_rewrite(snapshot.node(plan.new_master)):
+        return []
+    cause = f"{plan.new_master} has so many users that saving its role may block writes for seconds."
+    return [warning(cause, "Keep the users in an aclfile, or upgrade to Redis 7.2 or later.")]
 
 
 def _failed_rewrites(master: NodeView | None, request: Request) -> list[str]:

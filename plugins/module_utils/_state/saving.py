@@ -12,9 +12,11 @@ import re
 from collections.abc import Iterable, Mapping
 
 from .._model.notes import LOADMODULE_PAGE
+from .._model.profile import RULES_AS_GIVEN
 from .._model.snapshot import NodeView
 from .._model.wording import joined
 
+_MOST_USERS_IN_A_FILE = 200
 FIRST_TO_FAIL_ON_INCLUDED_LINES = (7, 0, 0)
 _PATH_OF_THE_IMAGE = re.compile(r"/modules//[^/]+\.so$")
 """The entry point of the official Redis 8 image passes its modules to ``--loadmodule`` with this double slash."""
@@ -46,6 +48,13 @@ def is_broken_by_rewrite(node: NodeView | None) -> bool:
     return (
         node is not None and not lacks_config_file(node) and bool(modules_from_arguments(node) or included_twice(node))
     )
+
+
+def is_slow_to_rewrite(node: NodeView | None) -> bool:
+    """Return whether ``CONFIG REWRITE`` may block a node for seconds. Before Redis 7.2, each user costs 1 to 3 ms."""
+    if node is None or node.profile is None or node.compatible_version >= RULES_AS_GIVEN:
+        return False
+    return len(node.profile.users or ()) > _MOST_USERS_IN_A_FILE and not (node.profile.settings or {}).get("aclfile")
 
 
 def how_to_load_from_file(paths: Iterable[str]) -> str:

@@ -70,3 +70,12 @@ def test_node_that_is_slow_with_acl_list_is_not_called_unreachable_and_is_asked_
         # The log has the second in which a command ended.
         first, second = sorted((it["start_time"], it["duration"]) for it in logged if "LIST" in str(it["command"]))
         assert second[0] + 1 - first[0] >= second[1] / 1e6
+
+
+def test_switchover_with_a_thousand_users_in_redis_conf_leaves_a_master_and_saves_the_roles() -> None:
+    with many_users() as deployment:
+        old, new = deployment.nodes()
+        result = run_module("failover", sentinels=deployment.sentinel_addresses, master_name="mymaster")
+        assert (result["outcome"], result["lossless"]) == ("switched", True), result["msg"]
+        assert "saving its role may block writes for seconds" in str(result["notes"])
+        assert ["\nreplicaof " in it.config_path.read_text() for it in (old, new)] == [True, False]

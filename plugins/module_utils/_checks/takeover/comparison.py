@@ -200,6 +200,8 @@ def _why_one_way(snapshot: Snapshot, old: NodeView, new: NodeView) -> str:
         effect = "cannot load the data of" if cannot_load(old, new) else "skips any command that it does not know from"
         when = " in a full resync" if cannot_load(old, new) else ""
         return f"{old.address} runs {old.program}, which {effect} {new.program}{when}"
+    if old.profile and (old.profile.settings or {}).get("replica-announced") == "no":
+        return f"{old.address} has replica-announced no"
     return f"{old.address} has replica-priority 0" if own_priority(old) == 0 else ""
 
 

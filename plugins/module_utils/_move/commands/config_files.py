@@ -13,12 +13,13 @@ from collections.abc import Iterable
 from ..._checks.config_files import nodes_without_file
 from ..._client.config_file import has_no_file, rewrite_config
 from ..._client.connection import Client, raise_first_error
+from ..._client.users import LIST_TIMEOUT_S
 from ..._model.address import Address
 from ..._model.errors import LinkError, ServerError
 from ..._model.notes import ROLE_SAVED, no_config_file, not_saved_warning, rewrite_left_out, warning
 from ..._model.profile import has_only_failed_rewrites
 from ..._state.commands import may
-from ..._state.saving import is_broken_by_rewrite
+from ..._state.saving import is_broken_by_rewrite, is_slow_to_rewrite
 from ..context import Run
 
 NOT_REWRITTEN = (
@@ -49,7 +50,8 @@ def rewrite(run: Run, client: Client, *first: tuple[object, ...], once: bool = F
         run.note(rewrite_left_out(client.address) if run.request.rewrite_config else NOT_REWRITTEN)
         return
     record, address = run.record, client.address
-    refusal = rewrite_config(client, *first, once=once)
+    timeout_s = LIST_TIMEOUT_S if is_slow_to_rewrite(run.snapshot.node(address)) else None
+    refusal = rewrite_config(client, *first, once=once, timeout_s=timeout_s)
     if refusal is None:
         record.file_rewritten()
     elif has_no_file(refusal):

@@ -19,6 +19,7 @@ from ..._model.replies import Position, Replication
 from ..._model.steps import DEMOTE
 from ..._plan.fence import FenceKind
 from ..._plan.plan import Plan
+from ..._state.saving import is_slow_to_rewrite
 from ..commands.config_files import may_save
 from ..commands.fence import Fence, LeaseExpiredError, lift_fence
 from ..context import Run, each
@@ -170,7 +171,9 @@ def _demote_once(
                 run, (plan.replica_to_promote, *plan.other_candidates), reached, run.clock.now_s() + LATE_BYTES_WAIT_S
             )
         new_master = run.snapshot.address_to_send(plan.replica_to_promote)
-        return fence.demote(new_master, may_save(run, plan.old_master), release, ask_replica), answers
+        # A slow rewrite would outlast the fence, and leave the demotion in doubt. A later step saves the role.
+        saves = may_save(run, plan.old_master) and not is_slow_to_rewrite(run.snapshot.node(plan.old_master))
+        return fence.demote(new_master, saves, release, ask_replica), answers
     except ReplyError as error:
         if fence.demoted:
             raise demotion_in_doubt(
