@@ -50,6 +50,11 @@ class Pending:
         kept = [move for move in self.moves if move.name not in names]
         return replace(self, moves=(*kept, *(move for move in known if move.outcome != "unchanged")))
 
+    def without(self, recorded: Iterable[Move]) -> Pending:
+        """Return a copy without the finished moves that the history has already."""
+        ids = {move.id for move in recorded if move.id}
+        return replace(self, moves=tuple(it for it in self.moves if it.outcome == BEGUN or it.id not in ids))
+
     def settle(
         self, seen: Sequence[Move], servers: Iterable[str], recorded: Sequence[Move] = ()
     ) -> tuple[list[Move], Pending]:

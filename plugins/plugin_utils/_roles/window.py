@@ -15,6 +15,7 @@ from typing import Any
 
 from ...module_utils._input.secrets import Mask
 from ...module_utils._model.error_table import ERRORS
+from ...module_utils._model.wording import counted
 from .._common.results import Result, unless_skipped
 from .._common.text import clean
 from .._records.move import Move, by_cause, cost, failure_texts, loss_warning, read_move, read_moves, shared_notes
@@ -232,6 +233,7 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
         window.summary or _hosts(window),
         *_left_alone(window),
         _count(moves, window) if moves or not window.failure or window.is_open_ended else _reason(window),
+        f"That includes {counted(len(earlier), 'switchover')} of an interrupted run." if earlier else "",
         *cost(moves, is_open_ended, window.has_unsure_roles),
         *packages.sentences(window.packages, window.installed, window.done),
         *servers.image_sentences(window.servers, window.old_images, window.images),

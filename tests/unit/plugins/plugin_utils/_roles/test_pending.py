@@ -11,6 +11,7 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import Move, intent
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import Author
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.pending import Pending, recorded_moves
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window
 
 SERVERS = ("a:1", "b:1", "c:1")
 
@@ -36,3 +37,16 @@ def test_outcome_of_interrupted_switchover_is_inferred_from_next_history_record(
     )
     found, left = interrupted.settle([Move("m", "refused", old_master="c:1")], SERVERS, recorded_moves(str(history)))
     assert ([move.new_master for move in found], left.moves) == (credited, ())
+
+
+def test_only_a_finished_move_that_the_history_has_is_left_out():
+    shown, unshown = (Move(name, "switched").with_run_id("run") for name in "mn")
+    begun = intent("o", "a:1", "2026-01-01T10:00:00Z", "", {}).with_run_id("run")
+    interrupted = Pending("run", Author("drain"), SERVERS, "host:1", (shown, unshown, begun))
+    assert interrupted.without([shown, begun]).moves == (unshown, begun)
+
+
+def test_summary_says_which_switchovers_are_not_of_this_run():
+    window, earlier = read_window({"role": "rolling"}), Move("m", "switched", old_master="a:1", new_master="b:1")
+    assert "That includes 1 switchover of an interrupted run." in judge(window, [earlier]).sentences
+    assert "interrupted" not in judge(window).headline
