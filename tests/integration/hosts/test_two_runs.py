@@ -66,6 +66,9 @@ def test_lock_on_a_delegate_holds_while_ssh_is_slow_and_leaves_nothing_after_a_k
         wait_until(lambda: has_seen(len(samples[0]) + 2) and min(samples[0], key=int) not in samples[-1], "a slow one")
         assert all(samples)
         site.c.run("rm /home/deploy/.bashrc")
+        # A renewal that is killed while it makes its folder cannot remove it. None is under way just after a quick one.
+        count = len(set().union(*samples)) + 2
+        wait_until(lambda: has_seen(count), "a quick renewal")
         os.kill(int((site.project / "pid").read_text()), signal.SIGKILL)
         wait_until(lambda: not lock_connections(site), "the lock to end", 15)
         wait_until(lambda: not site.c.run("ls /home/deploy/.ansible/tmp"), "the modules to be removed")
