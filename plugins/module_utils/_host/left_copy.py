@@ -50,8 +50,8 @@ def judge(copied: Values, saved: Values, node: Node, may_be_rewrite: bool, then:
     """
     now = circumstances(copied, node, salt)
     then = then or now
-    changed = {name for name in {*copied, *saved} if copied.get(name) != saved.get(name)} - {OTHER_LINES}
     # A rewrite leaves out an empty value, but no rename-command.
+    changed = {name for name in {*copied, *saved} if copied.get(name, "") != saved.get(name, "")} - {OTHER_LINES}
     deleted = [it for it in changed if it not in saved and (node.values.get(it) or it == "rename-command")]
     edited = [
         it for it in saved if not agrees(it, saved, node.values) and (it in node.values or saved[it] != copied.get(it))
