@@ -59,7 +59,7 @@
         entries: "{{ logs.stdout_lines | map('from_json') | flatten | rejectattr('username', 'eq', 'application') }}"
         done_without:
           ['client|help', 'command|info', 'module|list', 'acl|list', 'acl|users',
-          'acl|dryrun', 'acl|log', 'sentinel|config', 'sentinel|flushconfig', ping, pfcount]
+           'acl|dryrun', 'acl|log', 'sentinel|config', 'sentinel|flushconfig', ping, pfcount]
 
 - name: Let there be users who lack one permission on one server
   hosts: acl
