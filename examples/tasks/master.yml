@@ -10,6 +10,7 @@
     stdin: "{{ logins.sentinel }}SENTINEL GET-MASTER-ADDR-BY-NAME {{ redis_ha_master_name }}"
   loop: "{{ groups.redis_sentinels }}"
   register: asked
+  check_mode: false
   changed_when: false
   failed_when: false
   no_log: true
