@@ -75,7 +75,7 @@ class Units:
         return [dict(line.partition("=")[::2] for line in block.splitlines()) for block in blocks]
 
     def is_edited(self, name: str) -> bool:
-        """Return whether a file of a unit has changed since its main process started, or systemd has not read it yet."""
+        """Return whether a file of a unit is newer than its main process, or systemd has not read it yet."""
         machine, unit = self._machine, self[name]
         if not machine.may(f"/proc/{unit['MainPID']}"):
             return False
@@ -85,7 +85,8 @@ class Units:
         files = [it for it in files if not it.startswith("/run/systemd/generator")]
         variables = [it for file in files for it in re.findall(r"(?m)^EnvironmentFile=-?(\S+)", machine.read(file))]
         # Only its folder shows that a drop-in has been deleted.
-        paths = filter(machine.may, [*files, *variables, f"/etc/systemd/system/{unit['Id']}.d", f"{source}.d"])
+        folders = [f"{it}.d" for it in (f"/etc/systemd/system/{unit['Id']}", source) if it]
+        paths = filter(machine.may, [*files, *variables, *folders])
         started_s = machine.started_s(unit["MainPID"])
         return unit.get("NeedDaemonReload") == "yes" or any(machine.changed_s(it) > started_s for it in paths)
 

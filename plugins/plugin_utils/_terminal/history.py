@@ -17,7 +17,7 @@ from .._common.text import escaped
 from .table import NO_VALUE, table
 
 HEADER = ("ENDED", "MASTER", "OUTCOME", "FROM", "TO", "WRITE PAUSE", "LOST NOTHING", "BY")
-OPTIONAL = ("ROLE", "DEPLOYMENT", "HOSTS DONE", "STOPPED AT", "SERVERS DOWN")
+OPTIONAL = ("ROLE", "DEPLOYMENT", "HOSTS DONE", "STOPPED AT", "SERVERS DOWN", "ERROR")
 """The columns that are shown only if some row has a value."""
 
 MAX_WARNINGS = 10
@@ -62,6 +62,7 @@ def _row(move: Mapping[str, Any]) -> tuple[str, ...]:
         _names(move.get("hosts")),
         ": ".join(str(it) for it in (_names(move.get("stopped_at")), move.get("stage")) if it),
         _names(move.get("down_servers")),
+        move.get("error"),
     )
     return tuple(NO_VALUE if cell in (None, "") else escaped(str(cell)) for cell in cells)
 

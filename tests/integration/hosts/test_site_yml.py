@@ -127,7 +127,7 @@ def test_valkey_host_is_due_for_its_unit_its_program_an_included_file_or_a_start
         dry = plan_of(roll(site, KIND, check=True))
         restarted, run = if_needed(site)
         assert (restarted, dry) == (["redis-b", "redis-c"], plan_of(run))
-        assert "redis-b: is due, because a unit has changed" in dry
+        assert "redis-b: is due, because a file of a unit is newer" in dry
         assert "redis-c: is due, because a server runs a program" in dry
 
         site.b.run(f"echo 'hz 11' >/etc/valkey/more.conf; echo 'include /etc/valkey/more.conf' >>{file}")

@@ -71,7 +71,7 @@ def why_restart(look: Look, comparisons: Mapping[str, Comparison]) -> str:
     reasons = {
         "its configuration has a pending edit": PENDING in kinds,
         _REPLACED: of_programs == _REPLACED,
-        "a unit has changed since its server started": set(services_to_restart(look)) & set(look.facts.edited),
+        "a file of a unit is newer than its server": set(services_to_restart(look)) & set(look.facts.edited),
         "its configuration differs from what a node runs, and that may be an edit": UNKNOWN in kinds,
         "its configuration is newer than its node, and the run cannot tell what has changed": unknown,
         _NOT_KNOWN: _faults(look, comparisons) or (silent and of_programs != _STOPPED),

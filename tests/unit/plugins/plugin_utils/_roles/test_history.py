@@ -91,6 +91,15 @@ def test_history_of_one_master_shows_its_maintenances_and_the_runs_that_have_not
     ]
 
 
+def test_history_names_the_error_of_a_refusal() -> None:
+    refused = {**MOVE, "outcome": "refused", "error": "takeover_users"}
+    assert [it.split()[-1] for it in table(f"{json.dumps(MOVE)}\n{json.dumps(refused)}")] == [
+        "ERROR",
+        "takeover_users",
+        "-",
+    ]
+
+
 def test_empty_history_says_no_switchover_was_recorded() -> None:
     assert table("") == ["No switchover was recorded."]
     assert table(json.dumps(MOVE), "carts") == ["No switchover was recorded."]

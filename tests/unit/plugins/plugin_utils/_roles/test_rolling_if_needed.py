@@ -45,7 +45,7 @@ def planned(*kinds, host=BOTH, facts=CURRENT, own=None, said=f"kept {FILE}", giv
         (planned(facts="current 11\nstale 22\n"), "a server runs a program"),
         (planned(facts="current 11\nstale 22\n", own=listed("a")), ""),
         (planned("pending", own=listed("b")), ""),
-        (planned(facts=f"{CURRENT}edited b\n"), "a unit has changed"),
+        (planned(facts=f"{CURRENT}edited b\n"), "a file of a unit is newer"),
         (planned(facts=f"{CURRENT}edited other\n"), ""),
         (planned(own={"server": {"pid": 0}, **listed("a", "b")}), "the run cannot tell"),
     ],
