@@ -5,5 +5,6 @@ minor_changes:
   - >-
     rolling - The plan says if a line ``user default`` or an ``aclfile`` keeps an edit of ``requirepass`` from taking effect.
   - >-
-    The example ``configure.yml`` now uses ``restart_if_needed``, and no longer writes ``redis.conf.applied``. Your copy
-    of the earlier example keeps working.
+    The example ``configure.yml`` now uses ``restart_if_needed``, and no longer writes ``redis.conf.applied``. It
+    starts a stopped node only if another host is due. Your copy of the earlier example keeps working; use it to finish a
+    run that it has begun.
