@@ -91,7 +91,6 @@ _SLOW_ON_HOSTS = tuple(
         "containers",
         "drill",
         "examples",
-        "foreign_servers",
         "left_behind",
         "logins",
         "major_upgrade",

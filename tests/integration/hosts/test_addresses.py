@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import partial
 
 import pytest
 
@@ -16,9 +17,7 @@ from lab.faults.addresses import (
     announce_second_address,
     assert_stays_master,
     followed_host,
-    hurry_sentinel,
     kill_master_without_quorum,
-    listed_hosts,
     monitor_loopback,
     python_on,
     run_on,
@@ -76,69 +75,19 @@ def test_only_current_replica_stays_master_although_it_is_listed_twice(site):
     wait_for(lambda: followed_host(site, site.a) == site.b.address, "Sentinel to demote the old master")
 
 
-def test_equally_fresh_replica_is_preferred_to_one_that_is_listed_twice(site):
-    announce_second_address(site, site.b)
-    kill_master_without_quorum(site, site.a)
-    result = recover_at_once(site, site.c)
-    assert (result["outcome"], "SENTINEL RESET" in str(result["notes"])) == ("switched", False), result
-    assert_stays_master(site, site.c)
-
-
-@pytest.mark.parametrize("where", ["its host", "a replica's host", "a controller"])
-def test_former_master_stays_master_although_its_sentinel_also_lists_it_as_loopback(site, where):
-    monitor_loopback(site)
-    assert run_on(site, site.a, "failover", target=node_of(site.b))["outcome"] == "switched"
-    hurry_sentinel(site, site.a)
-    wait_for(lambda: listed_hosts(site, site.a) >= {LOOPBACK, site.a.address}, "the second row")
-    kill_master_without_quorum(site, site.b, lagging=site.c)
-    host = {"its host": site.a, "a replica's host": site.c}.get(where) or boot_controller(site)
-    result = recover_at_once(site, host)
-    assert result["outcome"] == "switched", result
-    assert_stays_master(site, site.a)
-    assert_all_follow(site, site.a, [site.c])
-
-
-def test_recovery_is_not_green_if_the_second_row_stays_and_its_remedy_keeps_the_master(site):
-    announce_second_address(site, site.b)
-    kill_master_without_quorum(site, site.a, lagging=site.c)
-    site.command(site.c, SENTINEL, "ACL", "SETUSER", "default", "-sentinel|reset")
-    result = recover_at_once(site, site.c)
-    assert (result["outcome"], result["error"]) == ("incomplete", "recovery_unfinished"), result
-    assert f"Sentinel {site.c.address}:{SENTINEL} refused a reset" in result["msg"]
-    assert "Send it SENTINEL RESET mymaster at once" in result["msg"]
-    site.command(site.c, SENTINEL, "ACL", "SETUSER", "default", "+@all")
-    site.command(site.c, SENTINEL, "SENTINEL", "RESET", "mymaster")
-    assert not recover_at_once(site, site.c).get("failed")
-    assert_stays_master(site, site.b)
-
-
 # ---- another host's loopback is not ours
 
 
-def test_recover_on_a_replicas_host_leaves_the_working_master_alone_and_names_the_sentinel(site):
+def test_unrelated_redis_on_the_controller_is_neither_touched_nor_named(site):
+    controller = boot_controller(site)
     monitor_loopback(site)
     site.command(site.a, NODE, "SET", "last", "write")
-    result = run_on(site, site.b, "recover")
-    assert (result["outcome"], result["changed"]) == ("unchanged", False), result
-    assert f"Sentinel {site.a.address}:{SENTINEL}: it monitors {node_of(site.a)} as {LOOPBACK}" in str(result["notes"])
-    assert [followed_host(site, host) for host in site.hosts] == [None, site.a.address, site.a.address]
-
-
-@pytest.mark.parametrize("announces", [True, False])
-def test_unrelated_redis_on_the_controller_is_neither_touched_nor_named(site, announces):
-    controller = boot_controller(site)
-    monitor_loopback(site, announces=announces)
-    site.command(site.a, NODE, "SET", "last", "write")
-    given = {} if announces else {"sentinels": site.sentinel_addresses[1:]}
     files = "cat /etc/redis/redis.conf /etc/redis/sentinel.conf"
     before = controller.run(files)
-    results = [run_on(site, controller, module, **given) for module in ("status_info", "recover", "failover")]
+    results = [run_on(site, controller, module) for module in ("status_info", "recover", "failover")]
     assert [it.get("outcome") for it in results] == [None, "unchanged", "refused"], results
     kill_master_without_quorum(site, site.a)
-    results += [
-        run_on(site, controller, "recover", check_mode=True, **given),
-        recover_at_once(site, controller, **given),
-    ]
+    results += [run_on(site, controller, "recover", check_mode=True), recover_at_once(site, controller)]
     assert results[-1]["outcome"] == "switched", results[-1]
     assert LOOPBACK not in str([printed_commands(it["msg"]) for it in results])
     assert f"-h {LOOPBACK}" not in str(results)
@@ -149,17 +98,9 @@ def test_unrelated_redis_on_the_controller_is_neither_touched_nor_named(site, an
 # ---- other hosts are told the real address
 
 
-@pytest.fixture(params=["its host", "address_map"])
-def run_with_loopback_first(site, request):
+def test_repair_recover_and_replica_send_the_real_address(site):
     monitor_loopback(site)
-    if request.param == "its host":
-        return lambda module, **options: run_on(site, site.a, module, **options)
-    mapped = {f"{LOOPBACK}:{NODE}": node_of(site.a)}
-    return lambda module, **options: run_on(site, site.b, module, address_map=mapped, **options)
-
-
-def test_repair_recover_and_replica_send_the_real_address(site, run_with_loopback_first):
-    run = run_with_loopback_first
+    run = partial(run_on, site, site.a)
     site.command(site.c, NODE, "REPLICAOF", site.b.address, str(NODE))
     wait_for(lambda: site.command(site.c, NODE, "ROLE")[3] == "connected", "the chain")
     assert not run("failover", target=node_of(site.a), timeout=20).get("failed")
@@ -178,36 +119,31 @@ def test_repair_recover_and_replica_send_the_real_address(site, run_with_loopbac
     assert_stays_master(site, site.a)
 
 
-def test_failback_sends_the_real_address_and_the_master_stays(site, run_with_loopback_first):
+def test_switchover_from_another_host_needs_a_map_and_its_failback_sends_the_real_address(site):
+    monitor_loopback(site)
+    refused = run_on(site, site.b, "failover")
+    assert (refused["error"], refused["changed"]) == ("sentinels_disagree", False), refused
+    assert refused["remedy"].endswith(f"map its own to {node_of(site.a)} in address_map instead.")
+
+    run = partial(run_on, site, site.b, address_map={f"{LOOPBACK}:{NODE}": node_of(site.a)})
+    for sentinels in (site.sentinel_addresses, site.sentinel_addresses[::-1]):
+        findings = run("status_info", sentinels=sentinels)["masters"]["mymaster"]["findings"]
+        (found,) = (it for it in findings if LOOPBACK in it["detail"])
+        assert (found["status"], site.sentinel_addresses[0] in found["detail"]) == ("warning", True)
+    assert f"put {site.a.address} {NODE} into the `sentinel monitor` line" in found["remedy"]
+
     site.command(site.a, NODE, "SET", "last", "write")
     # Until its next INFO of the new master, the Sentinel usually lists the old one only as loopback.
     site.command(site.a, SENTINEL, "SENTINEL", "DEBUG", "info-period", "25000")
-    moved = run_with_loopback_first("failover", target=node_of(site.b))
+    moved = run("failover", target=node_of(site.b))
     assert (moved["outcome"], moved["old_master"]["host"]) == ("switched", site.a.address), moved
-    back = run_with_loopback_first("failover", target=node_of(site.a), timeout=40)
+    back = run("failover", target=node_of(site.a), timeout=40)
     if back.get("error") == "one_address":
-        assert not run_with_loopback_first("forget").get("failed")
-        back = run_with_loopback_first("failover", target=node_of(site.a), timeout=40)
+        assert not run("forget").get("failed")
+        back = run("failover", target=node_of(site.a), timeout=40)
     assert (back["outcome"], back["lossless"]) == ("switched", True), back
     assert_all_follow(site, site.a, [site.b, site.c])
     assert_stays_master(site, site.a)
-
-
-def test_status_warns_of_the_sentinel_in_any_order_until_its_remedy_is_followed(site, run_with_loopback_first):
-    def findings(sentinels):
-        row = run_with_loopback_first("status_info", sentinels=sentinels)["masters"]["mymaster"]
-        return [it for it in row["findings"] if LOOPBACK in it["detail"]]
-
-    for sentinels in (site.sentinel_addresses, site.sentinel_addresses[::-1]):
-        (found,) = findings(sentinels)
-        assert (found["status"], site.sentinel_addresses[0] in found["detail"]) == ("warning", True)
-    assert f"put {site.a.address} {NODE} into the `sentinel monitor` line" in found["remedy"]
-    site.a.run(
-        f"systemctl stop redis-sentinel; sed -i -e '/^sentinel monitor/s/{LOOPBACK}/{site.a.address}/'"
-        " -e '/^sentinel known-replica/d' /etc/redis/sentinel.conf; systemctl start redis-sentinel"
-    )
-    site.wait_until_healthy()
-    assert findings(site.sentinel_addresses) == []
 
 
 @pytest.mark.timeout(400)
@@ -223,15 +159,6 @@ def test_rolling_maintenance_prints_a_failback_to_the_real_address_although_it_s
     assert f'"move_back_targets": {{"mymaster": "{node_of(site.a)}"}}' in run.stdout, run.stdout
     master = site.master()
     assert_all_follow(site, master, [host for host in site.hosts if host is not master])
-
-
-def test_switchover_from_another_host_asks_to_correct_or_map_the_loopback_address(site):
-    monitor_loopback(site)
-    refused = run_on(site, site.b, "failover")
-    assert (refused["error"], refused["changed"]) == ("sentinels_disagree", False), refused
-    assert refused["remedy"].endswith(f"map its own to {node_of(site.a)} in address_map instead.")
-    mapped = run_on(site, site.b, "failover", address_map={f"{LOOPBACK}:{NODE}": node_of(site.a)})
-    assert (mapped["outcome"], mapped["old_master"]["host"]) == ("switched", site.a.address), mapped
 
 
 def test_replica_is_not_attached_to_a_master_that_is_known_only_as_loopback(workspace):

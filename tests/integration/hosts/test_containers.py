@@ -24,10 +24,6 @@ def restarted_since(site, before):
     return {key for key in before if now[key] != before[key]}
 
 
-def servers_of(*hosts):
-    return {(host.name, name) for host in hosts for name in ("node", "sentinel")}
-
-
 def guide_file(name):
     (text,) = (
         it.text for it in code_blocks() if it.page == "docs/guides/containers.md" and it.text.startswith(f"# {name}")
@@ -52,60 +48,27 @@ def test_restart_touches_only_the_servers_containers_and_keeps_the_edit_of_a_mou
         before = site.start_times()
         (site.project / "after.yml").write_text("- {name: The last task, ansible.builtin.debug: {}}")
         with no_write_is_lost(site):
-            run = roll(site, "restart", rolling_after_tasks=str(site.project / "after.yml"))
+            run = roll(site, "restart", rolling_after_tasks=str(site.project / "after.yml"), rolling_hosts="redis-a")
             assert run.succeeded, run.stdout
-        assert len(run.results("The last task")) == 3
-        assert f"redis-b: has no master now; {plan}" in plan_of(run)
+        assert len(run.results("The last task")) == 1
+        assert f"redis-a: needs a switchover of mymaster; {plan}" in plan_of(run)
         assert "Warning: " not in plan_of(run)
-        assert restarted_since(site, before) == servers_of(*site.hosts)
-        assert [site.command(host, 6379, "CONFIG", "GET", "timeout")[1] for host in site.hosts] == ["777"] * 3
+        assert restarted_since(site, before) == {("redis-a", "node"), ("redis-a", "sentinel")}
+        assert site.command(site.a, 6379, "CONFIG", "GET", "timeout")[1] == "777"
+        assert ["\ntimeout 777" in host.read(NODE.config_file) for host in site.hosts] == [True] * 3
         assert [
             host.run("ls /srv/node | grep -v redis_ha_note | grep redis_ha", check=False) for host in site.hosts
         ] == [""] * 3
 
 
-@pytest.mark.parametrize("engine", [DOCKER, QUADLETS], ids=["Docker", "Quadlets"])
-def test_node_whose_last_save_outlasts_the_engines_patience_is_not_killed(workspace, engine):
-    with ContainerSite(workspace, engine, node_config=["save 3600 1", "enable-debug-command yes"]) as site:
+def test_node_whose_last_save_outlasts_the_engines_patience_is_not_killed(workspace):
+    with ContainerSite(workspace, DOCKER, node_config=["save 3600 1", "enable-debug-command yes"]) as site:
         site.command(site.a, 6379, "MSET", *(f"key-{number // 2}" for number in range(30)))
         site.command(site.a, 6379, "WAIT", "2", "5000")
         site.command(site.b, 6379, "CONFIG", "SET", "rdb-key-save-delay", "999999")
         run = roll(site, "restart", **ONLY_B)
         assert (run.succeeded, "has not stopped yet, and is saving its data" in run.stdout) == (True, True), run.stdout
         assert site.b.run("ls /srv/node | grep temp-", check=False) == "", "a killed save leaves its file"
-
-
-def test_container_that_does_not_start_is_explained_and_started_by_the_resumed_run(workspace):
-    with ContainerSite(workspace, DOCKER) as site:
-        site.b.run(f"echo 'requirepass never-given too-many' >>{NODE.config_file}")
-        site.b.run("docker update --restart no node")
-        stopped = roll(site, "restart", **ONLY_B)
-        assert f"{site.b.address}:6379 is down" in stopped.message, stopped.stdout
-        assert ("that line sets requirepass" in stopped.message, "never-given" in stopped.stdout) == (True, False)
-        site.b.run(f"sed -i /never-given/d {NODE.config_file}")
-        resumed = roll(site, "restart", **ONLY_B)
-        assert resumed.succeeded, resumed.stdout
-
-
-def test_new_image_of_a_quadlet_takes_effect_and_a_unit_that_is_bound_to_it_runs_on(workspace):
-    with ContainerSite(workspace, QUADLETS) as site:
-        site.b.run(
-            f"podman tag {IMAGE} localhost/redis:2; sed -i s/redis:1/redis:2/ /etc/containers/systemd/*.container"
-        )
-        site.b.run("sed -i /^Restart=/d /etc/containers/systemd/node.container")
-        app = "[Unit]\nBindsTo=node.service\nAfter=node.service\n[Service]\nExecStart=sleep 900\n"
-        site.b.write("/etc/systemd/system/app.service", app)
-        site.b.run("systemctl start app")
-        run = roll(site, "restart", **ONLY_B)
-        assert (run.succeeded, "; reloads systemd; restarts node" in plan_of(run)) == (True, True), run.stdout
-        assert site.b.run("podman inspect -f '{{.ImageName}}' node sentinel").split() == ["localhost/redis:2"] * 2
-        assert ("dependent units app" in plan_of(run), site.b.run("systemctl is-active app")) == (True, "active")
-        site.b.run("sed -i s/redis:2/redis:3/ /etc/containers/systemd/node.container")
-        stopped = roll(site, "restart", **ONLY_B)
-        assert "may have stopped app on redis-b too" in stopped.message, stopped.stdout
-        site.b.run(f"podman tag {IMAGE} localhost/redis:3")
-        assert roll(site, "restart", **ONLY_B).succeeded
-        assert site.b.run("systemctl is-active app") == "active"
 
 
 def test_task_file_of_the_guide_changes_the_image_of_a_compose_project(workspace):

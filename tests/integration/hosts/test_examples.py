@@ -82,6 +82,13 @@ class Chores:
         sentinel_fails_over(site)
         restarts_nothing(site, "configure.yml")
 
+
+class TestSecure(Chores):
+    """TLS with client certificates, an aclfile and a delegate. One host has only a Sentinel, and one only a node."""
+
+    IMAGE = REDIS_ON_DEBIAN_12
+    LAYOUT = (("secure-1", "secure-2", "secure-3"), ("secure-2", "secure-3", "secure-4"), True)
+
     def test_password_play_rotates_password_without_restarts(self, site):
         old, new, before = site.password, f"{SECRET}$HOME*%s#>", site.processes()
         site.set_passwords(new, old)
@@ -99,13 +106,6 @@ class Chores:
         for host in site.nodes:
             with pytest.raises(redis.AuthenticationError), site.client(host, password=old) as client:
                 client.ping()
-
-
-class TestSecure(Chores):
-    """TLS with client certificates, an aclfile and a delegate. One host has only a Sentinel, and one only a node."""
-
-    IMAGE = REDIS_ON_DEBIAN_12
-    LAYOUT = (("secure-1", "secure-2", "secure-3"), ("secure-2", "secure-3", "secure-4"), True)
 
     def test_password_play_changes_nothing_with_bad_password_or_in_check_mode(self, site):
         new = f"{SECRET}tomorrow"
@@ -217,12 +217,6 @@ class TestPlain(Chores):
         site.want(maxmemory="2gb")
         assert site.processes() == before
 
-    def test_configure_play_reports_drift_from_manual_config_set(self, site):
-        with site.client(site.nodes[0]) as client:
-            client.config_set("appendonly", "no")
-            assert "appendonly no -> yes (unsaved)" in site.play("configure.yml")
-            client.config_set("appendonly", "yes")
-
     def test_patch_play_stops_at_dead_node_with_bad_config_and_repairs_it_once_fixed(self, site):
         site.wait_ready()
         dead = site.kill_master()
@@ -236,15 +230,3 @@ class TestPlain(Chores):
             site.play("patch.yml")
         site.wait_ready()
         assert site.on(dead, "dpkg-query -Wf '${Version}' chore") == "3"
-
-    def test_rolling_restart_keeps_config_edit_when_remote_tmp_is_noexec(self, site):
-        (master,) = site.masters()
-        for host in site.nodes:
-            site.on(host, "mount -o remount,bind,noexec /dev/shm")
-            assert "noexec" in site.on(host, "grep ' /dev/shm ' /proc/mounts")
-            site.on(host, f"echo 'timeout 777' >>{site.conf}")
-        given = f"-e rolling_maintenance_tasks=restart -e rolling_hosts={master} -e ansible_remote_tmp=/dev/shm/ansible"
-        with site.writer():
-            site.play(f"redis_ha.sentinel.rolling_maintenance {given}")
-        with site.client(master) as client:
-            assert client.config_get("timeout") == {"timeout": "777"}

@@ -55,17 +55,25 @@ def plan_of(run):
     return "\n".join(run.result("Show the order of the hosts")["msg"])
 
 
-def test_address_from_the_variables_of_import_playbook_serves_the_plan_and_the_pending_edits_of_every_host(site):
+def test_login_from_the_variables_of_import_playbook_and_of_ungrouped_hosts_serves_the_plan_and_the_pending_edits(site):
     places = {host.name: host.address for host in site.hosts}
     given = {"ansible_host": "{{ places[inventory_hostname] | default('localhost') }}", "places": places}
     task_file(site, "site.yml", {"import_playbook": ROLLING, "vars": given})
     inventory = site.inventory.read_text().replace(" ansible_host=", " redis_ha_address=")
+    inventory = inventory.replace("[redis]\n", "").replace("[redis:vars]", "[ungrouped:vars]")
+    # This host's key may not open a terminal.
+    inventory = inventory.replace("redis-a ", "redis-a ansible_ssh_extra_args='-o ControlPath=none' ")
+    keys = site.a.read(KEYS)
     for host in site.hosts:
         host.run("echo 'timeout 4711' >>/etc/redis/redis.conf")
     before = site.processes()
     only_a = {"rolling_maintenance_tasks": "restart", "rolling_hosts": "redis-a", "rolling_give_back": True}
-    run = site.run("site.yml", only_a, inventory=inventory)
-    assert run.succeeded, run.stdout
+    site.a.write(KEYS, f"restrict {keys}")
+    try:
+        run = site.run("site.yml", only_a, inventory=inventory)
+    finally:
+        site.a.write(KEYS, keys)
+    assert (run.succeeded, "cannot keep pending edits" in run.stdout) == (True, False), run.stdout
     assert (restarted_hosts(site, before), "__rolling" in run.stdout) == (["redis-a"], False)
     assert (site.master(), site.command(site.a, 6379, "CONFIG", "GET", "timeout")[1]) == (site.a, "4711")
     assert ["timeout 4711" in host.read("/etc/redis/redis.conf") for host in site.hosts] == [True] * 3
@@ -74,47 +82,17 @@ def test_address_from_the_variables_of_import_playbook_serves_the_plan_and_the_p
         site.command(host, 6379, "CONFIG", "SET", "timeout", "4711")
 
 
-def test_restricted_key_in_the_variables_of_ungrouped_hosts_runs(site):
-    keys = site.b.read(KEYS)
-    inventory = site.inventory.read_text().replace("[redis]\n", "").replace("[redis:vars]", "[ungrouped:vars]")
-    inventory = inventory.replace("-F ", "-o ControlPath=none -F ")
-    before = site.processes()
-    site.b.write(KEYS, f"restrict {keys}")
-    try:
-        run = site.run(ROLLING, RESTART_OF_B, inventory=inventory)
-    finally:
-        site.b.write(KEYS, keys)
-    assert run.succeeded, run.stdout
-    assert restarted_hosts(site, before) == ["redis-b"]
-    assert "cannot keep pending edits" not in plan_of(run)
-
-
 @pytest.mark.usefixtures("without_sudo")
-def test_dry_run_refuses_a_sudo_that_wants_a_password_and_an_invalid_variable_of_a_host(site):
+def test_restart_lists_all_that_is_sure_to_fail(site):
     inventory = site.inventory.read_text().replace("redis-c ", "redis-c rolling_timeout=soon ")
-    run = site.run(ROLLING, {"rolling_maintenance_tasks": "restart"}, inventory=inventory, check=True)
-    assert "On redis-a, restart needs the host, but a command with become has failed (" in run.message
-    assert re.search(r"On redis-c, rolling_timeout.*soon", run.message)
-    assert not (site.project / "rolling.json").exists()
-
-
-def test_restart_lists_all_that_is_sure_to_fail_and_runs_once_that_is_corrected(site):
-    playbook = task_file(site, "play.yml", {"hosts": "all", "tasks": []})
-    faults = {"a": "ansible_port=1", "b": "rolling_services=valkey-server", "c": f"rolling_after_tasks={playbook}"}
-    inventory = site.inventory.read_text() + "[odd]\n" + "".join(f"redis-{it} {faults[it]}\n" for it in faults)
+    inventory = inventory.replace("redis-b ", "redis-b ansible_port=1 ")
     before = site.processes()
-    refused = site.run(ROLLING, {"rolling_maintenance_tasks": "restart"}, inventory=inventory)
-    login, service, tasks = refused.message.replace("Task failed: ", "").splitlines()
-    assert login.startswith("On redis-a, restart needs the host, but Ansible cannot log in (")
-    assert login.endswith("Connection refused). Restore the access, or leave the host out of rolling_hosts.")
-    assert service == (
-        "On redis-b, there is no service valkey-server to restart. "
-        "Set rolling_services to the services of that host, which runs redis-server and redis-sentinel."
-    )
-    assert tasks.startswith(f"On redis-c, rolling_after_tasks: {playbook} is a playbook. Name a file that has only")
+    said = site.run(ROLLING, {"rolling_maintenance_tasks": "restart"}, inventory=inventory).message
+    assert "On redis-a, restart needs the host, but a command with become has failed (" in said
+    assert "On redis-b, restart needs the host, but Ansible cannot log in (" in said
+    assert "Connection refused). Restore the access, or leave the host out of rolling_hosts." in said
+    assert re.search(r"On redis-c, rolling_timeout.*soon", said)
     assert (restarted_hosts(site, before), (site.project / "rolling.json").exists()) == ([], False)
-    run = site.run(ROLLING, RESTART_OF_B, inventory=inventory.replace("=valkey-server", "=redis-server,redis-sentinel"))
-    assert (run.succeeded, restarted_hosts(site, before), "Warning" in run.stdout) == (True, ["redis-b"], False)
 
 
 def test_restart_runs_if_the_users_first_tasks_open_the_host(site):
@@ -130,10 +108,7 @@ def test_login_that_ends_on_the_masters_machine_is_refused_unless_the_users_task
     # The inventory cannot show it, because SSH's own configuration leads elsewhere.
     wrong = f"redis-b ansible_ssh_extra_args='-o HostName={site.a.address} -o ControlPath=none' "
     inventory = site.inventory.read_text().replace("redis-b ", wrong)
-    before = site.processes()
-    refused = site.run(ROLLING, RESTART_OF_B, inventory=inventory)
     said = f"On redis-b, Ansible's login ends on the machine of the master {site.a.address}:6379"
-    assert (refused.message.startswith(said), restarted_hosts(site, before)) == (True, [])
     own = {**RESTART_OF_B, "rolling_maintenance_tasks": task_file(site, "cloud.yml", {"debug": {}})}
     refused = site.run(ROLLING, own, inventory=inventory)
     assert (refused.succeeded, refused.message.startswith(said)) == (False, True), refused.stdout

@@ -16,11 +16,6 @@ ONLY_B_RESTARTED = {("redis-b", 6379): 1, ("redis-b", 26379): 1}
 UNIT = "/lib/systemd/system/redis-server.service"
 
 
-def set_everywhere(site, *setting):
-    for host in site.hosts:
-        site.command(host, 6379, "CONFIG", "SET", *setting)
-
-
 @pytest.mark.ci
 def test_upgrade_that_makes_the_dir_read_only_stops_at_the_first_host(workspace):
     with Site(workspace) as site:
@@ -40,19 +35,3 @@ def test_upgrade_that_makes_the_dir_read_only_stops_at_the_first_host(workspace)
         resumed = roll(site, "upgrade", rolling_hosts="redis-b,redis-c")
         assert resumed.succeeded, resumed.stdout
         assert site.command(site.b, 6379, "SAVE") == "OK"
-
-
-def test_restart_that_drops_appendonly_stops_at_the_first_host_and_other_settings_are_told(workspace):
-    with Site(workspace) as site:
-        set_everywhere(site, "appendonly", "yes", "maxmemory", "100000000")
-        before = site.processes()
-        for restarts in (1, 2):
-            stopped = roll(site, "restart")
-            assert f"appendonly was on before, and is now off on {site.b.address}" in stopped.message, stopped.stdout
-            assert starts_since(site, before) == dict.fromkeys(ONLY_B_RESTARTED, restarts)
-        for host in site.hosts:
-            host.run("echo 'appendonly yes' >>/etc/redis/redis.conf")
-        resumed = roll(site, "restart")
-        assert resumed.succeeded, resumed.stdout
-        assert "now has maxmemory 0 instead of 100000000" in resumed.stdout.partition("1 of 3 hosts are done")[0]
-        assert {site.command(host, 6379, "CONFIG", "GET", "appendonly")[1] for host in site.hosts} == {"yes"}

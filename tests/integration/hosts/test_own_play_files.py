@@ -76,27 +76,29 @@ def test_play_that_restarts_each_host_ends_with_the_new_values_and_the_right_rol
         wait_until(lambda: site.master() is not master, "Sentinel's failover")
 
 
-def test_drain_and_move_back_keep_edits_and_still_save_run_time_values_of_unedited_files(workspace):
+def test_cordon_drain_and_move_back_keep_edits_and_still_save_run_time_values_of_unedited_files(workspace):
     with Site(workspace) as site:
         for host in site.hosts:
             site.command(host, 6379, "CONFIG", "SET", "maxclients", "888")
         site.b.run(f"chmod 600 {FILE}; systemctl restart redis-server")
         site.wait_until_healthy()
         site.command(site.b, 6379, "CONFIG", "SET", "maxclients", "888")
-        site.c.run(f"echo 'timeout 555' >>{FILE}")
+        site.c.run(f"echo 'timeout 555' >>{FILE}; chmod 600 {FILE}")
         # As for sudo's requiretty. The script then arrives through a terminal.
         site.inventory.write_text(site.inventory.read_text().replace("redis-c ", "redis-c ansible_ssh_extra_args=-tt "))
 
         said = run(
             site,
+            only_on(site.a, role("cordon", cordon_hosts=[site.c.name])),
             only_on(site.a, role("drain", drain_hosts=[site.a.name])),
             only_on(site.a, role("move_back", move_back_targets={"mymaster": f"{site.a.address}:6379"})),
         )
 
         assert [saved_master(host) for host in site.hosts] == [site.master().address] * 3 == [site.a.address] * 3
         assert ["\nmaxclients 888" in host.read(FILE) for host in site.hosts] == [True, True, False]
-        assert ("\ntimeout 555" in site.c.read(FILE), site.b.run(f"stat -c %a {FILE}").strip()) == (True, "600")
-        assert re.findall(r"On (\S+), the node differs.*? (maxclients 888)", said) == [("redis-c", "maxclients 888")]
+        assert [it in site.c.read(FILE) for it in ("\ntimeout 555", "replica-priority 2000000100")] == [True] * 2
+        assert [host.run(f"stat -c %a {FILE}").strip() for host in (site.b, site.c)] == ["600"] * 2
+        assert set(re.findall(r"On (\S+), the node differs.*? maxclients 888", said)) == {"redis-c"}
 
 
 def test_edits_in_the_mounts_of_containers_are_kept_also_behind_an_address_map(workspace):

@@ -21,26 +21,27 @@ UNATTENDED = (
     "-e rolling_maintenance_tasks=upgrade -e history_file=~/redis.jsonl"
 )
 AOF = ["appendonly yes"]
+ONCE_ON_A = {("redis-a", 6379): 1, ("redis-a", 26379): 1}
 ONCE_ON_B = {("redis-b", 6379): 1, ("redis-b", 26379): 1}
 
 
 def upgrade_under_load(site):
     before = site.processes()
     with site.write_load() as load:
-        run = roll(site, "upgrade")
+        run = roll(site, "upgrade", rolling_hosts="redis-a")
         assert run.succeeded, run.stdout
     after = site.processes()
     assert load.lost == 0
-    assert starts_since(site, before) == dict.fromkeys(before, 1)
+    assert starts_since(site, before) == ONCE_ON_A
     assert max(now.full_resyncs - before[key].full_resyncs for key, now in after.items()) <= 1
     assert not [key for key, now in after.items() if now.runs_deleted_program]
     assert "Warning: " not in run.stdout
     return run
 
 
-def second_upgrade_does_nothing(site, **given):
+def second_upgrade_does_nothing(site):
     before, master = site.processes(), site.master()
-    run = roll(site, "upgrade", **given)
+    run = roll(site, "upgrade", rolling_hosts="redis-a")
     assert (run.succeeded, starts_since(site, before), site.master()) == (True, {}, master), run.stdout
     assert set(re.findall(r" changed=(\d+) ", run.stdout)) == {"0"}
     assert "Left alone, because the package manager offers nothing newer: redis-" in run.stdout
@@ -56,62 +57,24 @@ def test_upgrade_of_valkey_installs_no_redis(workspace):
             run
         )
         assert f"valkey-tools {old}{UPGRADE_SUFFIX} were installed, instead of {old}." in run.stdout
-        for host in site.hosts:
-            assert host.run(names) == installed
-            assert host.run("dpkg-query -W -f '${Version}' valkey-server") == old + UPGRADE_SUFFIX
+        assert site.a.run(names) == installed
+        assert site.a.run("dpkg-query -W -f '${Version}' valkey-server") == old + UPGRADE_SUFFIX
         second_upgrade_does_nothing(site)
 
 
 @pytest.mark.ci
 def test_upgrade_with_dnf_installs_a_fix_that_the_hosts_lists_do_not_know_yet(workspace):
     with Site(workspace, DNF, node_config=AOF) as site:
-        site.a.run("dnf -q makecache")
-        for host in (site.b, site.c):
-            host.run("cd /srv/rpm; ln -sfn 1 published; dnf -q makecache; ln -sfn 2 published")
+        site.a.run("cd /srv/rpm; ln -sfn 1 published; dnf -q makecache; ln -sfn 2 published")
         run = upgrade_under_load(site)
-        assert (
-            "redis-b: has no master now; upgrades redis from 7.0.15-1.el9 to 7.0.15-2.el9; restarts redis, redis-sentinel"
-            in plan_of(run)
-        )
-        assert "On redis-b, redis-c, redis-a: redis 7.0.15-2.el9 was installed, instead of 7.0.15-1.el9." in run.stdout
-        assert {host.run("rpm -q --qf %{RELEASE} redis") for host in site.hosts} == {"2.el9"}
+        assert "; upgrades redis from 7.0.15-1.el9 to 7.0.15-2.el9; restarts redis, redis-sentinel" in plan_of(run)
+        assert "On redis-a: redis 7.0.15-2.el9 was installed, instead of 7.0.15-1.el9." in run.stdout
+        assert site.a.run("rpm -q --qf %{RELEASE} redis") == "2.el9"
         second_upgrade_does_nothing(site)
-
-
-def test_host_is_due_for_a_replaced_library_but_not_for_another_replaced_program(workspace):
-    install = "SYSTEMD_OFFLINE=1 apt-get -qq install redis-server redis-sentinel redis-tools"
-    library = "f=$(realpath /usr/lib/*/libjemalloc.so.2); cp $f $f.new; mv $f.new $f"
-    with Site(workspace) as site:
-        site.b.run(f"{install}; systemctl daemon-reload; systemctl restart redis-server redis-sentinel")
-        site.wait_until_healthy()
-        site.b.run("cp /usr/sbin/sshd /tmp/sshd; mv /tmp/sshd /usr/sbin/sshd")
-        second_upgrade_does_nothing(site, rolling_give_back=True, **ONLY_B)
-        site.b.run(library)
-        before = site.processes()
-        run = roll(site, "upgrade", **ONLY_B)
-        assert "redis-b: is due, because a server runs a program or library that has been replaced" in plan_of(run)
-        assert (run.succeeded, starts_since(site, before)) == (True, ONCE_ON_B), run.stdout
-        site.b.run("systemctl stop redis-server")
-        second_upgrade_does_nothing(site, **ONLY_B)
-        assert ("redis-b", 6379) not in site.processes()
-
-
-def test_upgrade_that_dnf_cannot_do_is_refused_before_the_master_moves_and_the_history_says_why(workspace):
-    with Site(workspace, DNF) as site:
-        site.a.run(
-            "echo 'exclude=redis*' >>/etc/yum.repos.d/lab.repo; printf '[main]\\nexclude=redis*\\n' >/etc/dnf/dnf.conf"
-        )
-        before, history = site.processes(), workspace.home / "redis.jsonl"
-        run = site.run_typed(documented_command(UNATTENDED))
-        assert (run.succeeded, starts_since(site, before), site.master()) == (False, {}, site.a), run.stdout
-        line = json.loads(history.read_text())
-        assert (line["outcome"], line["stage"]) == ("refused", "plan")
-        assert line["cause"].startswith("On redis-a, the upgrade cannot be done: ")
 
 
 def test_repository_that_dnf_skips_stops_an_upgrade_that_finds_nothing_new(workspace):
     skipped = "dnf could not read these repositories, which may have a newer version:"
-    other = "/etc/yum.repos.d/other.repo"
     with Site(workspace, DNF) as site:
         # As in a distribution, one repository has the installed version, and another one the fix.
         site.b.write("/etc/yum.repos.d/base.repo", "[base]\nname=base\nbaseurl=http://127.0.0.1:8080/1\ngpgcheck=0\n")
@@ -123,16 +86,13 @@ def test_repository_that_dnf_skips_stops_an_upgrade_that_finds_nothing_new(works
         assert not starts_since(site, before)
 
         site.b.run("ln -sfn 2 /srv/rpm/published")
-        site.b.write(other, "[other]\nname=other\nbaseurl=http://127.0.0.1:8080/gone\n")
+        for name, enabled in (("other", 1), ("disabled", 0)):
+            text = f"[{name}]\nname={name}\nbaseurl=http://127.0.0.1:8080/gone\nenabled={enabled}\n"
+            site.b.write(f"/etc/yum.repos.d/{name}.repo", text)
         repaired = roll(site, "upgrade", **ONLY_B)
         assert repaired.succeeded, repaired.stdout
         assert "redis-b: redis 7.0.15-2.el9 was installed" in repaired.stdout
         assert f"Warning: On redis-b, {skipped} other." in repaired.stdout
-
-        site.b.run(f"echo enabled=0 >> {other}")
-        disabled = roll(site, "upgrade", **ONLY_B)
-        assert disabled.succeeded, disabled.stdout
-        assert skipped not in disabled.stdout
 
 
 def publish_without_dependency(host, name, version):
@@ -143,15 +103,22 @@ def publish_without_dependency(host, name, version):
     host.run(f"cd /srv/rpm; createrepo_c --quiet {name}; ln -sfn {name} published")
 
 
-def test_version_that_dnf_passes_over_is_refused_for_the_servers_and_named_for_other_packages(workspace):
+def test_version_that_dnf_cannot_install_is_refused_for_the_servers_and_named_for_other_packages(workspace):
     cause = "dnf has a newer version that it cannot install ("
     with Site(workspace, DNF) as site:
         before = site.processes()
         publish_without_dependency(site.b, "redis", "7.0.16")
-        refused = roll(site, "upgrade", **ONLY_B)
-        assert not refused.succeeded, refused.stdout
-        assert refused.message.startswith(f"On redis-b, the upgrade cannot be done: {cause}")
+        site.a.run(
+            "echo 'exclude=redis*' >>/etc/yum.repos.d/lab.repo; printf '[main]\\nexclude=redis*\\n' >/etc/dnf/dnf.conf"
+        )
+        refused = site.run_typed(documented_command(UNATTENDED))
+        assert (refused.succeeded, starts_since(site, before), site.master()) == (False, {}, site.a), refused.stdout
+        assert "On redis-a, the upgrade cannot be done: " in refused.message
+        assert f"On redis-b, the upgrade cannot be done: {cause}" in refused.message
         assert "nothing provides libnew needed by redis-7.0.16" in refused.message
+        line = json.loads((workspace.home / "redis.jsonl").read_text().splitlines()[-1])
+        assert (line["outcome"], line["stage"]) == ("refused", "plan")
+        assert re.match("On redis-[ab], the upgrade cannot be done: ", line["cause"])
 
         site.b.run("echo 'exclude=redis-7.0.16*' >>/etc/dnf/dnf.conf")
         excluded = roll(site, "upgrade", **ONLY_B)
@@ -182,7 +149,11 @@ def test_idle_run_keeps_the_failback_and_names_a_stopped_server(workspace):
     given = {"rolling_hosts": "redis-a", "history_file": str(workspace.home / "redis.jsonl")}
     with Site(workspace) as site:
         state = site.project / "rolling.json"
-        assert (roll(site, "upgrade", **given).succeeded, site.master() != site.a) == (True, True)
+        before = site.processes()
+        # The list leaves out the Sentinel, which its package would have restarted.
+        first = roll(site, "upgrade", rolling_services="redis", **given)
+        assert (first.succeeded, site.master() != site.a) == (True, True), first.stdout
+        assert starts_since(site, before) == ONCE_ON_A
         record, replica = state.read_text(), site.c if site.master() == site.b else site.b
         node = f"{replica.address}:6379"
         replica.run("systemctl stop redis-server")

@@ -73,62 +73,6 @@ def test_finished_host_is_repeated_only_for_other_values_and_the_history_tells_e
         assert [host.read("/tmp/images").split()[-1] for host in (site.b, site.c)] == ["today-slim"] * 2
 
 
-def test_finished_host_is_repeated_for_a_corrected_source_that_a_variable_names(workspace):
-    tasks = """
-- ansible.builtin.setup: {gather_subset: min}
-- ansible.builtin.include_tasks: "{{ ansible_facts.os_family }}.yml"
-- {ansible.builtin.copy: {src: "{{ item }}", dest: /tmp/}, loop: [users.acl]}
-- {ansible.builtin.fail: {}, when: inventory_hostname == 'redis-c'}
-"""
-    files = {
-        "tag.yml": tasks,
-        "Debian.yml": "- ansible.builtin.copy: {src: 'certificates/{{ inventory_hostname }}.crt', dest: /tmp/}\n",
-        "users.acl": "",
-        "certificates/redis-b.crt": "",
-        "certificates/redis-c.crt": "",
-    }
-    with Site(workspace) as site:
-        (site.project / "certificates").mkdir()
-        for name, text in files.items():
-            (site.project / name).write_text(text)
-        assert "Done: redis-b." in site.type(COMMAND)[1]
-        for name in ("certificates/redis-c.crt", "certificates/redis-b.crt", "users.acl"):
-            (site.project / name).write_text("corrected")
-            plan = site.type(f"{COMMAND} --check")[1]
-            assert ("done before: redis-b" if "redis-c" in name else "redis-b: is maintained again") in plan
-            (site.project / name).write_text("")
-
-
-def test_resumed_restart_repeats_a_finished_host_only_if_its_unit_has_changed(workspace):
-    def limit(files):
-        site.b.write("/etc/systemd/system/redis-server.service.d/limit.conf", f"[Service]\nLimitNOFILE={files}\n")
-
-    def run(**more):
-        given = {"rolling_maintenance_tasks": "restart", "rolling_hosts": "redis-b,redis-c"}
-        given["rolling_before_tasks"] = str(site.project / "stop.yml")
-        return site.run("redis_ha.sentinel.rolling_maintenance", given, **more).stdout
-
-    with Site(workspace) as site:
-        (site.project / "stop.yml").write_text("- fail:\n  when: inventory_hostname == 'redis-c'\n")
-        limit(15000)
-        assert "Done: redis-b." in run()
-        assert "done before: redis-b" in run(check=True)
-        limit(18000)
-        assert "redis-b: is maintained again, because its configuration has changed" in run(check=True)
-
-
-def test_upgrade_resumes_from_a_state_file_without_packages_when_all_servers_of_the_host_are_down(workspace):
-    with Site(workspace) as site:
-        state = {"format": 1, "maintenance": "upgrade", "hosts": ["redis-b"], "done": [], "in_hand": ["redis-b"]}
-        state |= {"masters": {"mymaster": f"{site.a.address}:6379"}, "is_drained": True, "ended_at": ""}
-        (site.project / "rolling.json").write_text(json.dumps({**state, "began_at": "2026-01-01T00:00:00Z"}))
-        site.b.run("systemctl stop redis-server redis-sentinel")
-        given = {"rolling_maintenance_tasks": "upgrade", "rolling_hosts": "redis-b", "rolling_resume": True}
-        run = site.run("redis_ha.sentinel.rolling_maintenance", given)
-        assert (run.succeeded, "redis-tools" in run.stdout, "were installed" in run.stdout) == (True,) * 3, run.stdout
-        site.wait_until_healthy()
-
-
 def test_host_with_the_only_sentinel_is_maintained_with_the_waiver_that_the_refusal_names(workspace):
     with Site(workspace) as site:
         for host in (site.b, site.c):

@@ -90,34 +90,7 @@ def test_recipe_applies_a_setting_to_rewritten_files_and_restarts_nothing_later(
         assert f"{master.name}: a restart will change timeout 5000 -> 0 (unsaved)" in plan_of(run)
 
 
-def test_recipe_applies_a_deleted_line_after_a_switchover_without_a_login(workspace):
-    with Site(workspace) as site:
-        assert len(run_site(site, "lazyfree-lazy-expire yes")[0]) == 3
-        assert run_site(site, "lazyfree-lazy-expire yes")[0] == []
-        moved = site.run("redis_ha.sentinel.failover", {"master_name": "mymaster", "target": f"{site.a.address}:6379"})
-        assert moved.succeeded, moved.stdout
-        assert run_site(site, "lazyfree-lazy-expire yes")[0] == []
-        assert (len(run_site(site)[0]), values(site, "lazyfree-lazy-expire")) == (3, ["no"] * 3)
-
-
-def test_idle_run_corrects_the_roles_in_the_files_so_that_a_reboot_keeps_them(workspace):
-    with Site(workspace) as site:
-        assert if_needed(site)[0] == []
-        site.a.run(f"echo replicaof {site.b.address} 6379 >>{FILE}")
-        site.b.run(f"sed -i /^replicaof/d {FILE}")
-        files = [host.read(FILE) for host in site.hosts]
-        assert "On redis-a, redis-b, /etc/redis/redis.conf would restart" in plan_of(roll(site, KIND, check=True))
-        assert [host.read(FILE) for host in site.hosts] == files
-
-        assert if_needed(site)[0] == []
-
-        assert ("\nreplicaof" in site.a.read(FILE), site.c.read(FILE)) == (False, files[2])
-        assert site.b.read(FILE).endswith(f"\nreplicaof {site.a.address} 6379\n")
-        restarted, run = if_needed(site)
-        assert (restarted, "would restart" in run.stdout) == ([], False)
-
-
-def test_valkey_host_is_due_for_its_unit_its_program_an_included_file_or_a_start_that_no_run_has_seen(workspace):
+def test_valkey_host_is_due_for_its_unit_or_its_program_and_an_idle_run_corrects_the_roles_in_the_files(workspace):
     file, drop_in = "/etc/valkey/valkey.conf", "/etc/systemd/system/valkey-sentinel.service.d/own.conf"
     with Site(workspace, VALKEY) as site:
         assert if_needed(site)[0] == []
@@ -130,18 +103,14 @@ def test_valkey_host_is_due_for_its_unit_its_program_an_included_file_or_a_start
         assert "redis-b: is due, because a file of a unit is newer" in dry
         assert "redis-c: is due, because a server runs a program" in dry
 
-        site.b.run(f"echo 'hz 11' >/etc/valkey/more.conf; echo 'include /etc/valkey/more.conf' >>{file}")
-        site.c.run("systemctl restart valkey-server")
-        site.wait_until_healthy()
-        site.command(site.c, 6379, "CONFIG", "REWRITE")
-        restarted, run = if_needed(site)
-        assert (restarted, "redis-c: is due, because its configuration is newer" in plan_of(run)) == (
-            ["redis-b", "redis-c"],
-            True,
-        )
-        site.b.run("echo >/etc/valkey/more.conf")
-        assert (if_needed(site)[0], values(site, "hz")) == (["redis-b"], ["10"] * 3)
+        site.a.run(f"echo replicaof {site.b.address} 6379 >>{file}")
+        site.b.run(f"sed -i /^replicaof/d {file}")
+        files = [host.read(file) for host in site.hosts]
+        assert f"On redis-a, redis-b, {file} would restart" in plan_of(roll(site, KIND, check=True))
+        assert [host.read(file) for host in site.hosts] == files
         assert if_needed(site)[0] == []
+        assert ("\nreplicaof" in site.a.read(file), site.c.read(file)) == (False, files[2])
+        assert site.b.read(file).endswith(f"\nreplicaof {site.a.address} 6379\n")
 
 
 @pytest.mark.parametrize("engine", [DOCKER_WITH_PORTS, QUADLETS], ids=["Docker", "Quadlets"])

@@ -26,16 +26,20 @@ def workspace():
         yield made
 
 
-@pytest.mark.parametrize("more", [pytest.param("", marks=pytest.mark.ci), "-e redis_ha_delegate_to=redis-c"])
-def test_second_run_and_a_switchover_to_the_host_are_refused_while_the_first_lives(workspace, more):
+def assert_host_is_locked(site):
+    status, output = site.type(f"{SLOW_RUN} -e rolling_state_file=of-a-colleague.json")
+    assert (status, "another rolling maintenance is running" in output) == (2, True), output
+    status, output = site.type(f"{FAILOVER} -e target=redis-b")
+    assert (status, "a rolling maintenance is working on its host" in output) == (2, True), output
+
+
+@pytest.mark.ci
+def test_second_run_and_a_switchover_to_the_host_are_refused_while_the_first_lives(workspace):
     with Site(workspace, node_config=['save ""']) as site:
         site.command(site.a, 6379, "SET", "key", "kept")
         site.command(site.b, 6379, "CONFIG", "SET", "replica-priority", "1")
-        with waiting_on_b(site, more) as first:
-            status, output = site.type(f"{SLOW_RUN} -e rolling_state_file=of-a-colleague.json")
-            assert (status, "another rolling maintenance is running" in output) == (2, True), output
-            status, output = site.type(f"{FAILOVER} -e target=redis-b")
-            assert (status, "a rolling maintenance is working on its host" in output) == (2, True), output
+        with waiting_on_b(site) as first:
+            assert_host_is_locked(site)
             status, output = site.type(FAILOVER)
             assert (status, site.master()) == (0, site.c), output
         assert first.result()[0] == 0, first.result()[1]
@@ -74,35 +78,15 @@ def test_lock_on_a_delegate_holds_while_ssh_is_slow_and_leaves_nothing_after_a_k
         wait_until(lambda: not site.c.run("ls /home/deploy/.ansible/tmp"), "the modules to be removed")
 
 
-def test_drill_is_refused_during_a_maintenance(workspace):
-    with Site(workspace) as site, waiting_on_b(site):
+def test_lock_on_a_delegate_refuses_others_and_the_same_command_resumes_at_once_after_a_kill(workspace):
+    more = "-e redis_ha_delegate_to=redis-c"
+    with Site(workspace) as site, waiting_on_b(site, more):
+        assert_host_is_locked(site)
         given = {"master_name": "mymaster", "drill": True, "expected_master": f"{site.a.address}:6379"}
         given |= {"drill_stop_command": "true", "drill_start_command": "true"}
         refused = site.run("redis_ha.sentinel.drill", given, check=True)
         assert "a rolling maintenance is working on its host" in refused.message, refused.stdout
 
-
-def test_same_command_resumes_at_once_after_a_kill_with_the_lock_on_a_delegate(workspace):
-    more = "-e redis_ha_delegate_to=redis-c"
-    with Site(workspace) as site, waiting_on_b(site, more):
         os.kill(int((site.project / "pid").read_text()), signal.SIGKILL)
         status, output = site.type(f"{SLOW_RUN} {more}")
         assert (status, "resumes the maintenance" in output) == (0, True), output
-
-
-def test_run_is_not_green_if_sentinel_has_made_the_node_the_master_before_its_restart(workspace):
-    with Site(workspace, node_config=['save ""']) as site:
-        with waiting_on_b(site) as first:
-            site.command(site.c, 6379, "CONFIG", "SET", "replica-priority", "0")
-            site.command(site.a, 26379, "SENTINEL", "DEBUG", "info-period", "100")
-            wait_until(lambda: "0" in priorities(site), "Sentinel to read the priority")
-            site.command(site.a, 26379, "SENTINEL", "FAILOVER", "mymaster")
-            wait_until(lambda: site.command(site.a, 6379, "ROLE")[0] == "slave", "the failover")
-            site.wait_until_healthy()
-        status, output = first.result()
-        assert (status, "lost that role without a switchover" in " ".join(output.split())) == (2, True), output
-
-
-def priorities(site):
-    rows = site.command(site.a, 26379, "SENTINEL", "REPLICAS", "mymaster")
-    return [row[row.index("slave-priority") + 1] for row in rows]

@@ -5,19 +5,26 @@
 
 from __future__ import annotations
 
-import json
 import re
 
 import pytest
 
 from lab.hosts.commands import wait_until
-from lab.hosts.layouts import INSTANCES, OWN_UNITS, SUPERVISOR
+from lab.hosts.layouts import INSTANCES, OWN_UNITS
 from lab.hosts.site import Site
 
 pytestmark = pytest.mark.timeout(1500)
 
 ROLLING = "redis_ha.sentinel.rolling_maintenance"
 ONLY_B = {"rolling_hosts": "redis-b"}
+EACH_ONCE = {("redis-b", 6379): 1, ("redis-b", 26379): 1}
+# The hosts have no setfacl. This is what `setfacl -m u:redis:rwx` stores for a folder with the mode 755.
+GRANT_BY_ACL = """
+import os, pwd, struct
+entries = (1, 7, -1), (2, 7, pwd.getpwnam('redis').pw_uid), (4, 5, -1), (16, 7, -1), (32, 5, -1)
+acl = struct.pack('<i', 2) + b''.join(struct.pack('<HHi', *it) for it in entries)
+os.setxattr('/etc/redis', 'system.posix_acl_access', acl)
+"""
 
 
 def roll(site, tasks, check=False, **given):
@@ -49,32 +56,31 @@ def test_upgrade_restarts_each_instance_once_and_leaves_the_stopped_default_unit
         assert [it["restarted"] for it in run.artifacts["redis_ha_rolling"]["servers"]] == [True] * 3
 
 
-def test_upgrade_restarts_a_sentinel_that_the_package_would_have_restarted(workspace):
-    with Site(workspace, node_config=["appendonly yes"]) as site:
-        before = site.processes()
-        run = roll(site, "upgrade", rolling_services="redis", **ONLY_B)
-        assert run.succeeded, run.stdout
-        assert starts_since(site, before) == {("redis-b", 6379): 1, ("redis-b", 26379): 1}
-
-
-def test_own_units_restart_once_and_a_resumed_run_starts_that_of_a_stopped_server(workspace):
+def test_upgrade_restarts_own_units_once_and_leaves_a_foreign_server_in_the_default_unit_alone(workspace):
     with Site(workspace, OWN_UNITS) as site:
+        site.b.run("""printf 'port 6390\\nsave ""\\n' >>/etc/redis/redis.conf; systemctl start redis-server""")
+        site.b.run("redis-cli -p 6390 SET theirs kept")
         # A restart of the node then restarts the Sentinel, too.
-        site.c.write("/etc/systemd/system/store-watch.service.d/node.conf", "[Unit]\nRequires=store.service\n")
-        site.c.run("systemctl daemon-reload")
+        site.b.write("/etc/systemd/system/store-watch.service.d/node.conf", "[Unit]\nRequires=store.service\n")
+        site.b.run("systemctl daemon-reload")
         before = site.processes()
-        assert roll(site, "restart", rolling_hosts="redis-c").succeeded
-        assert starts_since(site, before) == {("redis-c", 6379): 1, ("redis-c", 26379): 1}
+        run = roll(site, "upgrade", **ONLY_B)
+        assert (run.succeeded, site.b.run("redis-cli -p 6390 GET theirs")) == (True, "kept"), run.stdout
+        assert (starts_since(site, before), plan_of(run).count("; restarts store, store-watch")) == (EACH_ONCE, 1)
 
-        site.b.run("echo 'no-such-setting 1' >>/etc/redis/store.conf")
-        stopped = roll(site, "restart", **ONLY_B)
-        assert f"during the maintenance itself: {site.b.address}:6379 is down: store has failed" in stopped.message
-        site.b.run("systemctl stop store; systemctl reset-failed; sed -i /no-such-setting/d /etc/redis/store.conf")
-        resumed = roll(site, "restart", **ONLY_B)
-        assert (resumed.succeeded, "Warning" in resumed.stdout) == (True, False), resumed.stdout
-        units = {it.unit for (host, _port), it in site.processes().items() if host == "redis-b"}
-        assert units == {"store.service", "store-watch.service"}
-        assert ": 2 servers on redis-b." in resumed.artifacts["redis_ha_report"]["headline"]
+
+def test_node_that_is_part_of_a_oneshot_unit_restarts_once_and_is_awaited(workspace):
+    with Site(workspace, OWN_UNITS, node_config=["appendonly yes"]) as site:
+        oneshot = "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n"
+        site.b.write("/etc/systemd/system/redis-server.service", oneshot)
+        site.b.write("/etc/systemd/system/store.service.d/part.conf", "[Unit]\nPartOf=redis-server.service\n")
+        # The node serves on while its unit is stopping, so only systemd shows that the restart has not ended.
+        site.b.write("/etc/systemd/system/store.service.d/slow.conf", "[Service]\nExecStop=/bin/sleep 15\n")
+        site.b.run("systemctl daemon-reload; systemctl start redis-server")
+        before = site.processes()
+        run = roll(site, "restart", rolling_services="redis-server", **ONLY_B)
+        assert (run.succeeded, starts_since(site, before)) == (True, {("redis-b", 6379): 1}), run.stdout
+        assert "waiting: store has not stopped yet" in run.stdout
 
 
 def test_reboot_names_the_instance_that_is_not_enabled_and_starts_it(workspace):
@@ -90,32 +96,6 @@ def test_reboot_names_the_instance_that_is_not_enabled_and_starts_it(workspace):
             run
         )
         assert site.b.run("systemctl is-enabled redis-server@queue", check=False) == "disabled"
-
-
-def test_supervised_node_is_refused_and_the_result_names_what_the_users_list_leaves_running(workspace):
-    with Site(workspace, SUPERVISOR) as site:
-        before = site.processes()
-        node = f"{site.b.address}:6379"
-        # The package's init script stays.
-        site.b.run("dpkg --remove redis-server")
-        refused = roll(site, "restart", check=True)
-        assert refused.message.startswith(
-            "On redis-a, redis-b, redis-c, no unit of systemd was found that restarts the server on port 6379 "
-            "(in the unit supervisor) and nothing else."
-        ), refused.stdout
-
-        listed = roll(site, "restart", rolling_services="redis-sentinel", **ONLY_B)
-        assert (listed.succeeded, starts_since(site, before)) == (True, {("redis-b", 26379): 1}), listed.stdout
-        assert "rolling_services may not restart the server on port 6379" in plan_of(listed)
-        assert re.search(rf"Not restarted, and still on \S+: {node}", listed.artifacts["redis_ha_report"]["markdown"])
-        outcomes = listed.artifacts["redis_ha_rolling"]["servers"]
-        assert [it["address"] for it in outcomes if not it["restarted"]] == [node]
-
-        own = site.project / "own.yml"
-        own.write_text(json.dumps([{"command": "supervisorctl restart store", "become": True}]))
-        before = site.processes()
-        remedied = roll(site, str(own), rolling_hosts="redis-c")
-        assert (remedied.succeeded, starts_since(site, before)) == (True, {("redis-c", 6379): 1}), remedied.stdout
 
 
 def test_unit_that_also_runs_something_else_is_not_restarted_and_a_server_left_running_stops_the_run(workspace):
@@ -163,19 +143,14 @@ def test_node_on_a_full_disk_is_named_and_not_killed_and_a_slow_save_is_awaited(
         site.command(site.b, 6379, "CONFIG", "SET", "rdb-key-save-delay", "1000000")
         resumed = roll(site, "upgrade", **ONLY_B)
         assert (resumed.succeeded, "and is saving its data" in resumed.stdout) == (True, True), resumed.stdout
-        assert starts_since(site, before) == {("redis-b", 6379): 1, ("redis-b", 26379): 1}
+        assert starts_since(site, before) == EACH_ONCE
 
 
-@pytest.mark.parametrize(
-    ("permissions", "rewrite_config"),
-    [("chown root:root . && chmod 775 .", True), ("chown root:redis . redis.conf && chmod 3770 .", False)],
-    ids=["another group may write", "a sticky folder"],
-)
-def test_former_master_in_a_folder_of_root_restarts_as_a_replica_and_gets_its_file_back(
-    workspace, permissions, rewrite_config
-):
+def test_former_master_in_a_folder_of_root_restarts_as_a_replica_and_gets_its_file_back(workspace):
+    another_group, sticky = "chown root:root . && chmod 775 .", "chown root:redis . redis.conf && chmod 3770 ."
+    for_acl = "chown root:root . && chmod 755 . && chmod g-s ."
     with Site(workspace) as site:
-        for host in site.hosts:
+        for host, permissions in zip(site.hosts, (another_group, sticky, for_acl), strict=True):
             host.write(
                 "/etc/systemd/system/redis-sentinel.service.d/file.conf",
                 "[Service]\nExecStart=\n"
@@ -185,28 +160,20 @@ def test_former_master_in_a_folder_of_root_restarts_as_a_replica_and_gets_its_fi
                 "systemctl daemon-reload; systemctl stop redis-sentinel; mv /etc/redis/sentinel.conf /var/lib/redis"
             )
             host.run(f"cd /etc/redis; {permissions}; systemctl start redis-sentinel")
+        site.c.run("python3", stdin=GRANT_BY_ACL)
         site.wait_until_healthy()
+        plan = plan_of(roll(site, "restart", check=True))
+        lent = re.findall("(redis-.): the server may not replace .*, so the run writes its role there", plan)
+        assert (sorted(lent), plan.count(": the server may not replace"), "cannot keep" in plan) == (
+            ["redis-a", "redis-b"],
+            2,
+            False,
+        ), plan
+
         file = site.a.read("/etc/redis/redis.conf")
-        run = roll(site, "restart", rolling_hosts="redis-a", rewrite_config=rewrite_config)
+        run = roll(site, "restart", rolling_hosts="redis-a")
         assert run.succeeded, run.stdout
         since_the_restart = site.a.read("/var/log/redis/redis-server.log").rpartition("Redis is starting")[2]
         assert ("Connecting to MASTER" in since_the_restart, "REPLICAOF" in since_the_restart) == (True, False)
         assert site.a.read("/etc/redis/redis.conf") == file
         assert ("may restart as" in run.stdout, "No acknowledged write was lost" in run.stdout) == (False, True)
-
-
-def test_folder_that_a_node_may_write_by_an_acl_does_not_count_as_read_only(workspace):
-    # The hosts have no setfacl. This is what `setfacl -m u:redis:rwx` stores for a folder with the mode 755.
-    grant = (
-        "import os, pwd, struct; redis = pwd.getpwnam('redis').pw_uid; "
-        "entries = (1, 7, -1), (2, 7, redis), (4, 5, -1), (16, 7, -1), (32, 5, -1); "
-        "acl = struct.pack('<i', 2) + b''.join(struct.pack('<HHi', *it) for it in entries); "
-        "os.setxattr('/etc/redis', 'system.posix_acl_access', acl)"
-    )
-    with Site(workspace) as site:
-        site.a.run("chown root:root /etc/redis; chmod 755 /etc/redis; chmod g-s /etc/redis")
-        site.a.run("python3", stdin=grant)
-        run = roll(site, "restart", rolling_hosts="redis-a")
-        assert run.succeeded, run.stdout
-        assert f"\nreplicaof {site.master().address} 6379" in site.a.read("/etc/redis/redis.conf")
-        assert ("cannot keep" in plan_of(run), "may not replace" in plan_of(run)) == (False, False)

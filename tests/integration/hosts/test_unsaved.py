@@ -59,18 +59,6 @@ def test_own_play_saves_each_rotated_password_after_an_earlier_switchover_and_sh
         assert not [it for password in passwords for at in range(15) if (it := password[at : at + 6]) in shown]
 
 
-def test_own_play_names_a_user_that_it_cannot_tell_from_a_deleted_line_and_the_command_saves_it(workspace):
-    with Site(workspace) as site:
-        everywhere(site, "CONFIG", "REWRITE")
-        everywhere(site, "ACL", "SETUSER", "app", "on", ">secret", "~*", "+@all")
-        said = switch_over(site)
-        assert said.count("user app 1 password -> absent (pending or unsaved)") == 1, said
-        assert ("CONFIG REWRITE on the node saves them" in said, "user app" in site.a.read(FILE)) == (True, False)
-        everywhere(site, "CONFIG", "REWRITE")
-        site.a.run("systemctl restart redis-server")
-        assert logs_in(site.a, "app", "secret")
-
-
 @pytest.mark.ci
 def test_restart_that_drops_a_memory_limit_stops_and_the_resumed_run_gives_each_sentinel_its_edit(workspace):
     with Site(workspace, node_config=["maxmemory 20mb", "maxmemory-policy allkeys-lru"]) as site:
@@ -102,19 +90,6 @@ def test_dry_run_writes_no_note_and_options_of_the_unit_are_no_difference(worksp
         plan = roll(site, "restart", check=True)
         assert ("a restart will" in plan.stdout, "redis_ha" in site.b.run("ls /etc/redis")) == (False, False)
 
-        site.b.write("/etc/systemd/system/redis-server.service.d/own.conf", f"{unit}\n")
-        site.b.run("systemctl daemon-reload")
-        done = roll(site, "restart", **ONLY_B)
-        assert (done.succeeded, setting(site, site.b, "maxmemory")) == (True, str(20 * 2**20)), done.stdout
-
-
-def test_cordon_in_an_own_play_keeps_the_edit_and_the_mode(workspace):
-    with Site(workspace) as site:
-        site.c.run(f"echo 'timeout 555' >>{FILE}; chmod 600 {FILE}")
-        switch_over(site, only_on(site.a, role("cordon", cordon_hosts=["redis-c"])))
-        assert ("\ntimeout 555" in site.c.read(FILE), site.c.run(f"stat -c %a {FILE}").strip()) == (True, "600")
-        assert "replica-priority 2000000100" in site.c.read(FILE)
-
 
 def test_own_play_with_a_limit_or_a_local_connection_names_the_hosts_to_which_it_does_not_log_in(workspace):
     with Site(workspace) as site:
@@ -128,15 +103,18 @@ def test_own_play_with_a_limit_or_a_local_connection_names_the_hosts_to_which_it
         assert ("/no/sudo" in said, site.a.run(f"stat -c %U {FILE}.redis_ha_note").strip()) == (False, "root")
 
 
-def test_maintenance_that_drops_the_address_of_the_application_stops_at_the_first_host(workspace):
+def test_restart_that_drops_appendonly_and_the_address_of_the_application_stops_at_the_first_host(workspace):
     with Site(workspace) as site:
         for host in site.hosts:
             host.run(f"ip address add 203.0.113.{host.address.rpartition('.')[2]}/24 dev lo")
+        everywhere(site, "CONFIG", "SET", "appendonly", "yes")
         second = f"203.0.113.{site.a.address.rpartition('.')[2]}"
         site.a.run(f"systemd-run --quiet redis-cli -h {second} -r -1 -i 0.5 ping")
         site.b.run(f"echo 'bind {site.b.address}' >>{FILE}")
         stopped = roll(site, "restart", **ONLY_B)
         assert "Restore the setting bind" in stopped.message, stopped.stdout
+        assert f"appendonly was on before, and is now off on {site.b.address}" in stopped.message
+        site.b.run(f"echo 'appendonly yes' >>{FILE}")
         site.b.run(f"echo 'bind {site.b.address} 203.0.113.{site.b.address.rpartition('.')[2]}' >>{FILE}")
         assert roll(site, "restart", **ONLY_B).succeeded
 
@@ -187,16 +165,21 @@ def test_full_disk_is_named_and_leaves_no_file(workspace):
         )
 
 
-def test_files_are_kept_with_a_sudo_that_needs_a_terminal_and_with_su(workspace):
+def test_files_are_kept_with_a_sudo_that_needs_a_terminal_with_su_and_with_a_remote_tmp_that_is_noexec(workspace):
     with Site(workspace) as site:
         site.a.write("/etc/sudoers.d/tty", "Defaults requiretty\n", mode=0o440)
         site.b.run("echo root:hunter22 | chpasswd")
         with_su = "redis-b ansible_become_method=su ansible_become_password=hunter22 "
-        site.inventory.write_text(site.inventory.read_text().replace("redis-b ", with_su))
+        inventory = site.inventory.read_text().replace("redis-b ", with_su)
+        site.inventory.write_text(inventory.replace("redis-a ", "redis-a ansible_remote_tmp=/dev/shm/ansible "))
+        site.a.run("mount -o remount,bind,noexec /dev/shm")
+        assert "noexec" in site.a.run("grep ' /dev/shm ' /proc/mounts")
         for host in site.hosts:
             host.run(f"echo 'timeout 555' >>{FILE}")
         given = {"rolling_maintenance_tasks": "restart", "rolling_hosts": "redis-a"}
-        done = site.run(ROLLING, given, environment={"ANSIBLE_PIPELINING": "false"})
+        with site.write_load() as load:
+            done = site.run(ROLLING, given, environment={"ANSIBLE_PIPELINING": "false"})
         assert (done.succeeded, "cannot" in done.stdout) == (True, False), done.stdout
+        assert (load.lost, setting(site, site.a, "timeout")) == (0, "555")
         assert "redis-a: a restart will change timeout 0 -> 555\n" in done.stdout.replace("\r", "")
         assert ["\ntimeout 555" in host.read(FILE) for host in site.hosts] == [True] * 3

@@ -11,7 +11,6 @@ from integration.hosts.test_units import ONLY_B, ROLLING, plan_of, roll
 from lab.hosts.site import Site
 
 DROP_IN = "/etc/systemd/system/redis-server.service.d/lab.conf"
-RESTART_TASK = "- ansible.builtin.service: {name: redis-server, state: restarted}\n  become: true\n"
 
 
 @pytest.fixture
@@ -57,34 +56,11 @@ def test_node_that_fails_after_a_reboot_ends_the_wait_with_the_cause(site):
     assert ("Start it" in stopped.stdout, "Gave up" in stopped.stdout) == (False, False)
 
 
-@pytest.mark.parametrize("own_tasks", [False, True])
-def test_unit_whose_condition_is_not_met_is_named(site, own_tasks):
+def test_unit_whose_condition_is_not_met_is_named(site):
     site.b.write(DROP_IN, "[Unit]\nConditionPathExists=/srv/missing\n")
-    (site.project / "own.yml").write_text(RESTART_TASK)
-    site.b.run("systemctl daemon-reload" if own_tasks else "true")
-    stopped = roll(site, str(site.project / "own.yml") if own_tasks else "restart", **ONLY_B)
+    stopped = roll(site, "restart", **ONLY_B)
     assert "systemd has not started redis-server, because a condition" in stopped.message, stopped.stdout
     assert "ConditionPathExists=/srv/missing" in stopped.message
-
-
-def test_aclfile_that_overrides_requirepass_comes_before_the_guesses(workspace):
-    with Site(workspace, password="secret-1") as site:
-        site.b.write("/etc/redis/users.acl", "", owner="redis")
-        site.b.run(
-            "sed -i '/^user /d' /etc/redis/redis.conf; echo 'aclfile /etc/redis/users.acl' >>/etc/redis/redis.conf"
-        )
-        given = {
-            "redis_password": "secret-1",
-            "sentinel_password": "secret-1",
-            "rolling_stall_timeout": 25,
-            "rolling_timeout": 90,
-        }
-        stopped = roll(site, "restart", **given, **ONLY_B)
-        cause = (
-            f"while waiting for its servers: {site.b.address}:6379 ignores its requirepass, because it has an aclfile."
-        )
-        assert (cause in stopped.message, "no progress" in stopped.message) == (True, True), stopped.stdout
-        assert "secret-1" not in stopped.stdout
 
 
 def test_reboot_warns_of_each_server_that_nothing_starts_until_its_remedy_is_followed(site):

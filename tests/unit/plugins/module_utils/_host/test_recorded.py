@@ -6,6 +6,8 @@
 from __future__ import annotations
 
 import json
+import os
+import re
 from types import SimpleNamespace
 
 import pytest
@@ -21,10 +23,13 @@ from lab.hosts.recorder import METHODS, key_of
 from lab.hosts.recordings import FOLDER, SECRET
 
 
-def ask(kind, name, failing="-", answer=(), edit=str):
-    """Ask a recorded question again. The commands that begin with `failing` give `answer` instead."""
+def ask(kind, name, failing="-", answer=(), edit=str, more=(), **asked):
+    """Ask a recorded question again. The commands that begin with `failing` give `answer` instead.
+
+    `more` has further calls with their answers, and `asked` replaces parts of the question.
+    """
     recording = json.loads(edit((FOLDER / f"{kind}.json").read_text()))
-    machine, calls, question = Machine(None), recording["calls"], recording["questions"][name]
+    machine, calls, question = Machine(None), recording["calls"] | dict(more), recording["questions"][name] | asked
     calls |= {key: answer for key in calls if key.startswith(f"run {failing}")}
     # What was not recorded is not there.
     for method in METHODS:
@@ -144,6 +149,31 @@ def test_units_and_packages_of_debian():
     assert sorted(it.ports for it in facts.process) == [("26379",), ("6379",), ("7000",)]
 
 
+def test_host_tells_its_addresses():
+    assert ask("debian", "packages").address == ("198.19.225.11",)
+
+
+@pytest.mark.parametrize(("permissions", "is_stale"), [("r-xp", True), ("r--p", False)])
+def test_server_is_stale_if_the_code_of_a_library_has_been_replaced(permissions, is_stale):
+    def edit(text):
+        return re.sub(rf"( {permissions} [^\\]*libjemalloc[^\\]*)", r"\1 (deleted)", text)
+
+    facts = ask("debian", "packages", edit=edit)
+    assert ({it.is_stale for it in facts.process if it.unit}, bool(facts.outdated)) == ({is_stale}, is_stale)
+
+
+def test_stopped_servers_get_all_packages_from_the_source_of_their_services():
+    facts = ask("debian", "packages", pids=[], programs=[], owners=["redis-server"])
+    assert facts.own_package == ("redis-sentinel", "redis-server", "redis-tools")
+
+
+def test_new_drop_in_changes_the_definition_of_its_unit_alone():
+    path = "/etc/systemd/system/redis-server.service.d/limit.conf"
+    drop_in = {f"find {path.replace('limit', '*')}": [path], f"read {path}": "[Service]\nLimitNOFILE=18000\n"}
+    old, new = (ask("debian", "packages", more=it).definition for it in ({}, drop_in))
+    assert [unit for unit in old if old[unit] != new[unit]] == ["redis-server"]
+
+
 def test_program_that_dpkg_does_not_know_has_no_package():
     facts = ask("debian", "packages", "dpkg-query -S", (1, "", "dpkg-query: no path found"))
     assert ({it.package for it in facts.process}, facts.own_package, facts.unanswered) == ({""}, (), ())
@@ -176,6 +206,27 @@ def test_why_a_server_is_down(kind, name, said, is_looping, has_given_up):
     assert (seen.is_down, seen.is_looping, seen.has_given_up) == (True, is_looping, has_given_up)
     assert [said in line for line in seen.said].count(True) == bool(said), seen.said
     assert len(seen.said) <= 2
+
+
+@pytest.mark.parametrize(
+    ("kind", "name", "starts"), [("docker", "loop", 7), ("podman", "loop", 4), ("docker", "log inside", 1)]
+)
+def test_engine_tells_how_often_a_container_has_started_and_ended(kind, name, starts):
+    assert ask(kind, name).ended_starts == starts
+
+
+def test_container_that_is_not_back_tells_its_address():
+    def edit(text):
+        text = text.replace(r"\"IPAddress\": \"\"", r"\"IPAddress\": \"192.0.2.67\"")
+        return text.replace(r"\"IPPrefixLen\": 0", r"\"IPPrefixLen\": 29")
+
+    assert ask("docker", "log inside", edit=edit).address == ("192.0.2.67/29",)
+
+
+@pytest.mark.parametrize(("users", "loses"), [("", True), ("user default on >new ~* +@all", False)])
+def test_aclfile_without_a_password_for_the_default_user_overrides_requirepass(users, loses):
+    files = {"read /etc/crash.conf": f"requirepass {SECRET}\naclfile /users.acl\n", "read /users.acl": users}
+    assert ask("debian", "crash", more={**files, f"may /users.acl {os.R_OK}": True}).loses_password == loses
 
 
 @pytest.mark.parametrize(

@@ -17,7 +17,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.s
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window, run_keys
 from unit.plugins.plugin_utils._roles.test_rolling import asked, master
 from unit.plugins.plugin_utils._roles.test_rolling_packages import OWNED
-from unit.plugins.plugin_utils._roles.test_rolling_readiness import BOTH, NODE, SITE, look_at, units
+from unit.plugins.plugin_utils._roles.test_rolling_readiness import BOTH, NODE, SITE, look_at, planned, units
 
 CURRENT = "current 11\ncurrent 22\n"
 ASKED = {"maintenance": "upgrade", "has_default_packages": True, "has_asked_packages": True, "has_updates": False}
@@ -89,6 +89,16 @@ def test_finished_host_is_repeated_if_the_variables_of_its_tasks_have_changed(di
         == [f"{BOTH}: is maintained again, because the variables or files of its tasks have changed"] * is_repeated
     )
     assert (bool(record.done), record.digests[BOTH]) == (not is_repeated, "s:0" if keeps_done else "s:1")
+
+
+@pytest.mark.parametrize(("definition", "is_repeated"), [("1", False), ("2", True)])
+def test_resumed_restart_repeats_a_finished_host_only_if_its_unit_has_changed(definition, is_repeated):
+    def run(checksum, **more):
+        return planned(BOTH, {}, units("a", "b", more=f"definition a {checksum}"), **more)
+
+    lines = run(definition, state=run("1")["state"] | {"done": [BOTH]})["lines"]
+    again = f"{BOTH}: is maintained again, because its configuration has changed"
+    assert (again in lines, f"done before: {BOTH}" in lines) == (is_repeated, not is_repeated)
 
 
 def test_master_stays_if_its_host_is_up_to_date_and_the_stopped_run_resumes_with_the_same_hosts():

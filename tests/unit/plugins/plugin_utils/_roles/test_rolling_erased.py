@@ -41,6 +41,12 @@ def test_plan_has_no_line_without_a_difference_and_one_for_hosts_that_are_alike(
     ("difference", "more", "said"),
     [
         (LIMIT, {}, "maxmemory 200mb -> 20mb (unsaved). To keep an unsaved value, first put it into redis.conf"),
+        (
+            ("user app", "unknown", "1 password", "absent"),
+            {},
+            "user app 1 password -> absent (pending or unsaved). To keep an unsaved value, first put it into redis.conf. "
+            "A user's line from ACL LIST must replace its old line, and belongs in the aclfile if there is one",
+        ),
         (("hz", "pending", "20"), {}, "hz 20 -> its default"),
         (("user old", "pending", "1 password", "absent"), {}, "user old 1 password -> absent"),
         (
@@ -155,6 +161,7 @@ def test_run_prints_the_sentinel_set_that_it_could_not_send():
     ("differences", "more", "command"),
     [
         ([LIMIT], {"may_rewrite": True}, "CONFIG REWRITE"),
+        ([("user app", "unknown")], {"may_rewrite": True}, "CONFIG REWRITE"),
         ([LIMIT], {"may_rewrite": False}, ""),
         ([LIMIT, ("hz", "pending")], {"may_rewrite": True}, ""),
         ([("user a", "unsaved"), ("hz", "pending")], {"has_aclfile": True}, "ACL SAVE"),

@@ -112,6 +112,12 @@ def test_lost_address_stops_the_run_only_if_clients_use_one_in_its_network(befor
     assert ("Restore the setting bind" in done.stopped["msg"]) == is_stopped
 
 
+def test_stop_names_each_loss_of_a_node():
+    before = seen({"used_addresses": ["198.51.100.1"]})
+    message = visit(before, seen({"appendonly": [], "bind": []})).stopped["msg"]
+    assert ("appendonly was on before" in message, "Restore the setting bind" in message) == (True, True)
+
+
 def test_deleted_user_of_a_sentinel_is_told_once():
     assert visit(seen(), seen(sentinel=NO_SENTINEL_USER)).stopped["msg"].count("the user app") == 1
 

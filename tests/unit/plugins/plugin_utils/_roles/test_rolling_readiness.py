@@ -111,6 +111,14 @@ CASES: dict[str, tuple[str, dict[str, Any], dict[str, Any], str, str]] = {
         "refusal",
         "of that host, which runs store.",
     ),
+    "both units are offered": (
+        BOTH,
+        listed("valkey-server"),
+        units(*DEFAULTS),
+        "refusal",
+        "there is no service valkey-server to restart. "
+        "Set rolling_services to the services of that host, which runs redis-server and redis-sentinel.",
+    ),
     "a stopped server without a known unit": (NODE, STOPPED, has(), "refusal", "no service redis-server to"),
     "an unknown manager": (NODE, {}, has(manager=""), "warnings", "neither systemd nor an init script"),
     "a hook may install it": (NODE, HOOK | listed("x"), has(), "warnings", "no service x to"),

@@ -66,6 +66,7 @@ def test_summary_says_which_servers_run_which_program(node, sentinel, said):
 def test_server_left_running_stops_the_run_only_if_the_role_has_chosen_the_services(must_restart, stage):
     end = ended(begun(topology()), topology(sentinel=("new", "7.0.15", "a")), must_restart=must_restart)
     assert (end["stage"], f"{NODE} was not restarted" in end["msg"]) == (stage, bool(stage))
+    assert [it["address"] for it in end["state"]["servers"] if not it["restarted"]] == [NODE]
 
 
 def test_resumed_run_knows_what_the_first_has_restarted_but_a_repeated_host_starts_anew():
