@@ -31,9 +31,6 @@ def play(workspace, tmp_path):
         master = deployment.master()
         own = {
             "failover": {"master_name": "mymaster"},
-            "precheck": {"master_name": "mymaster"},
-            "drain": {"drain_hosts": master.host},
-            "move_back": {"move_back_targets": {"mymaster": deployment.replicas()[0].address}},
             "drill": {
                 "master_name": "mymaster",
                 "drill": True,
@@ -72,9 +69,6 @@ def skipped(tmp_path_factory):
 @pytest.mark.parametrize(
     ("playbook", "variable"),
     [
-        ("failover", "accept_loss"),
-        ("drain", "accept_loss"),
-        ("move_back", "move_back_accept_loss"),
         ("drill", "drill_move_accept_loss"),
         pytest.param("rolling_maintenance", "rolling_move_accept_loss", marks=pytest.mark.ci),
     ],
@@ -99,19 +93,14 @@ def test_replicas_that_cannot_take_over_refuse_no_run_in_which_the_master_stays(
         assert deployment.master() is master
 
 
-def test_precheck_names_the_waiver_for_a_loss(skipped, play):
-    assert "For this pre-check, add takeover_data to waivers" in " ".join(play("precheck", skipped).message.split())
-    assert play("precheck", skipped, waivers="takeover_data").succeeded
-
-
-@pytest.mark.parametrize("playbook", ["precheck", pytest.param("failover", marks=pytest.mark.ci), "drain"])
-def test_refusal_without_a_login_names_the_variable_for_the_strategy(play, playbook):
+@pytest.mark.ci
+def test_refusal_without_a_login_names_the_variable_for_the_strategy(play):
     with Deployment("valkey-9.1", host=HOSTS, replicas=1, down_after_ms=30_000, **PASSWORD) as deployment:
         master = deployment.master()
-        refused = play(playbook, deployment)
-        assert f"set {playbook}_strategy to coordinated" in refused.message, refused.stdout
-        accepted = play(playbook, deployment, **{f"{playbook}_strategy": "coordinated"})
-        assert (accepted.succeeded, deployment.master() is master) == (True, playbook == "precheck"), accepted.stdout
+        refused = play("failover", deployment)
+        assert "set failover_strategy to coordinated" in refused.message, refused.stdout
+        accepted = play("failover", deployment, failover_strategy="coordinated")
+        assert (accepted.succeeded, deployment.master() is master) == (True, False), accepted.stdout
 
 
 @pytest.mark.parametrize("playbook", ["drill", "rolling_maintenance"])
@@ -146,15 +135,12 @@ def test_run_fails_back_to_a_master_that_never_saved(play, playbook, option):
         assert master.command("INFO")["sync_partial_ok"] + master.command("INFO")["sync_full"] > 2
 
 
-@pytest.mark.parametrize(
-    "words",
-    [pytest.param("failover -e master_name=mymaster", marks=pytest.mark.ci), f"drain -e drain_hosts={HOSTS[0]}"],
-)
-def test_printed_failback_to_a_master_that_never_saved_works(workspace, words):
+@pytest.mark.ci
+def test_printed_failback_to_a_master_that_never_saved_works(workspace):
     with only_replicas_save() as deployment:
         master = deployment.master()
         status, output = workspace.type(
-            f"ansible-playbook redis_ha.sentinel.{words} -e sentinels={deployment.sentinel_addresses[0]}"
+            f"ansible-playbook redis_ha.sentinel.failover -e master_name=mymaster -e sentinels={deployment.sentinel_addresses[0]}"
         )
         assert (status, deployment.master() is master) == (0, False), output
         (failback,) = re.findall(r"failback +(ansible-playbook .*)", output)

@@ -1,12 +1,11 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The playbook `drain` shows the plan, moves the masters, looks again, and hands the result on."""
+"""A drain that is killed, and a failback that fails. test_window.py has the drain that succeeds."""
 
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -26,50 +25,6 @@ NAMES = ("cache-0", "cache-1")
 def two_hosts() -> Iterator[Deployment]:
     with Deployment("redis-7.0", masters=NAMES, replicas=1, sentinels=3, host=(A, B)) as running:
         yield running
-
-
-def test_drain_playbook_plans_in_check_mode_then_switches_masters_and_exports_result(
-    two_hosts: Deployment, workspace: Workspace
-) -> None:
-    answers = {"sentinels": ",".join(two_hosts.sentinel_addresses), "drain_hosts": A}
-    old = {name: two_hosts.master(name).address for name in NAMES}
-    planned = workspace.run("drain.yml", answers, check=True)
-    assert planned.succeeded, planned.stdout
-    assert planned.artifacts["redis_ha_drain"]["counts"] == {"planned": 2}
-    assert {name: two_hosts.master(name).address for name in NAMES} == old
-
-    moved = workspace.run("drain.yml", answers)
-    assert moved.succeeded, moved.stdout
-    new = {name: two_hosts.master(name).address for name in NAMES}
-    assert {address.rpartition(":")[0] for address in new.values()} == {B}
-    artifact = dict(moved.artifacts["redis_ha_drain"])
-    assert all(address in artifact["way_back"] for address in old.values())
-    assert artifact["report_files"].keys() == {"html", "markdown"}
-    del artifact["way_back"], artifact["report_files"]
-    assert artifact == {
-        "changed": True,
-        "counts": {"switched": 2},
-        "left": [],
-        "not_asked_for": [],
-        "error": None,
-        "moved": {name: {"old_master": old[name], "new_master": new[name]} for name in NAMES},
-    }
-    assert "nothing lost" in moved.stdout
-    kinds = [event["event"] for event in moved.events]
-    told = [
-        place for place, event in enumerate(moved.events) if re.search(r"s  [12] of 2 .* nothing lost", event["stdout"])
-    ]
-    assert [kinds[place] for place in told[:2]] == ["verbose", "verbose"], "each was shown when it had ended"
-
-
-def test_drain_playbook_fails_when_masters_remain_on_host(two_hosts: Deployment, workspace: Workspace) -> None:
-    run = workspace.run("drain.yml", {"sentinels": two_hosts.sentinel_addresses[0], "drain_hosts": f"{A},{B}"})
-    assert run.status == "failed"
-    assert "refused" in run.message
-    assert "is on a host to avoid" in run.message
-    before_the_error = run.stdout.rpartition("TASK [")[0]
-    assert before_the_error.count("Drain fewer hosts") == run.message.count("Drain fewer hosts") == len(NAMES)
-    assert run.artifacts["redis_ha_drain"]["left"] == list(NAMES)
 
 
 END = """\

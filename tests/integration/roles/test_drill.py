@@ -69,18 +69,6 @@ def test_the_write_pause_includes_the_wait_for_min_replicas_to_write(workspace: 
     assert refused_at - timedelta(seconds=0.1) < resumed_at < accepted_at + timedelta(seconds=2)
 
 
-def test_drill_fails_and_still_runs_start_command_when_master_does_not_stop(
-    deployment: Deployment, workspace: Workspace
-) -> None:
-    old = deployment.master()
-    run = drill(workspace, deployment, old, drill_stop_command="true", drill_stop_timeout=2)
-    assert run.status == "failed"
-    assert run.message.startswith(f"the master {old.address} did not stop within 2 s")
-    assert run.artifacts["redis_ha_drill"]["error"] == "master_not_stopped"
-    assert run.results(f"Restart {old.address}")
-    assert deployment.master() is old
-
-
 SSH = """\
 #!/bin/sh
 # Stands in for ssh. It runs the command here, until the host is lost.

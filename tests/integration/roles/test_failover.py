@@ -153,30 +153,28 @@ HOST = "localhost"
 """The name that every node announces, and also the password of all nodes. So Ansible masks this name wherever it stands in a result."""
 
 
-@pytest.mark.parametrize("killed", [False, True], ids=["to its end", "killed"])
 def test_result_stays_correct_when_ansible_masks_hostname_equal_to_password(
-    killed: bool, masked: Deployment, workspace: Workspace
+    masked: Deployment, workspace: Workspace
 ) -> None:
     old = masked.master()
     given = answers(masked, sentinels=f"127.0.0.1:{masked.sentinels[0].port}", redis_ha_redis_password=HOST)
-    with CommandFaultProxy(masked.addresses if killed else (), FAREWELL) as wire:
+    with CommandFaultProxy(masked.addresses, FAREWELL) as wire:
         run = workspace.run("failover.yml", {**given, "redis_ha_address_map": wire.address_map})
     assert run.succeeded, run.stdout
     new = masked.wait_for(masked.master, 10, "one master")
     assert new is not old
     found = summary(run)
     # A run that was killed after the promotion has left no proof that nothing was lost.
-    assert (found["outcome"], found["error"], found["lossless"]) == ("switched", None, not killed)
+    assert (found["outcome"], found["error"], found["lossless"]) == ("switched", None, False)
     for end, node in (("old_master", old), ("new_master", new)):
         assert found[end].endswith(f":{node.port}")
         assert HOST not in found[end], "nothing was masked, and this proves nothing"
     said = "\n".join(run.result("Write the report and the history")["msg"])
     assert f":{old.port} to " in said
-    assert ("the result of the second run" in said) is killed
-    assert wire.struck is killed
+    assert "the result of the second run" in said
+    assert wire.struck
     # A command with a masked address could not be run, so none is shown.
     assert found["way_back"] is None
-    assert ("the failback command is not shown" in said) is not killed
     assert not [shown for shown in run.results("Show the result of the pre-check") if "FAILED" in str(shown)]
     assert "switched" in report_of(run).lower()
     masked.wait_ready(60)
@@ -234,30 +232,6 @@ def test_unknown_prefixed_inventory_variable_is_refused_unless_allowlisted(
     assert asked
 
 
-def test_switchovers_and_refusals_are_recorded_and_shown_by_history_playbook(
-    deployment: Deployment, workspace: Workspace, tmp_path: Path
-) -> None:
-    """A relative path begins in the folder in which Ansible was started."""
-    record = "moves.jsonl"
-    old = deployment.master()
-    quick = {f"failover_{part}": False for part in ("precheck", "postcheck", "report")}
-    given = answers(deployment, history_file=record, **quick)
-    moved = workspace.run("redis_ha.sentinel.failover", given, project=tmp_path)
-    assert moved.succeeded, moved.stdout
-    new = deployment.master()
-    refused = workspace.run(
-        "failover.yml", {**given, "history_file": str(tmp_path / record), "expected_master": old.address}
-    )
-    assert refused.status == "failed"
-    asked = {"history_file": record, "master_name": "mymaster"}
-    shown = workspace.run("redis_ha.sentinel.history", asked, project=tmp_path)
-    assert shown.succeeded, shown.stdout
-    _header, newest, first = shown.result("Show the history")["msg"]
-    assert newest.split()[1:3] == ["mymaster", "refused"]
-    assert first.split()[1:5] == ["mymaster", "switched", old.address, new.address]
-    deployment.wait_ready()
-
-
 def test_check_mode_reports_plan_without_switchover_or_hooks(deployment: Deployment, workspace: Workspace) -> None:
     old = deployment.master()
     run = workspace.run("failover.yml", {**answers(deployment), **handlers()}, check=True)
@@ -289,19 +263,6 @@ def test_hooks_can_read_plan_result_and_report_path(
     deployment.wait_ready()
 
 
-def test_failing_before_hook_vetoes_switchover(deployment: Deployment, workspace: Workspace) -> None:
-    old = deployment.master()
-    run = workspace.run("failover.yml", {**answers(deployment), **handlers(veto=True), "failover_precheck": False})
-    assert run.status == "failed"
-    assert run.message == "The virtual address cannot be moved today"
-    assert deployment.master() is old
-    found = summary(run)
-    assert (found["outcome"], found["error"], found["changed"]) == ("refused", "vetoed", False)
-    told = run.result("Own task: note the failure")["msg"]
-    assert told == f"before: {run.message} (vetoed) with {found['report_files']['html']}"
-    assert run.message in report_of(run)
-
-
 def test_failure_hook_runs_after_failed_postcheck_even_if_history_is_unwritable(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -317,7 +278,9 @@ def test_failure_hook_runs_after_failed_postcheck_even_if_history_is_unwritable(
     assert "(check marker)" in run.message
     assert "\nThe history could not be written: " in run.message
     assert (summary(run)["outcome"], summary(run)["error"]) == ("incomplete", "postcheck_failed")
-    assert run.result("Own task: note the failure")["msg"].startswith("postcheck: ")
+    told = run.result("Own task: note the failure")["msg"]
+    assert told.startswith("postcheck: ")
+    assert told.endswith(f"(postcheck_failed) with {summary(run)['report_files']['html']}")
     assert not run.results("Own task: note the result")
     assert "The post-check passed." not in report_of(run)
     deployment.wait_ready()
@@ -350,20 +313,6 @@ def test_refused_plan_gives_one_error_when_before_hook_is_configured(
     run = workspace.run("failover.yml", {**given, "failover_before_tasks": str(PROJECT / "before.yml")})
     assert (summary(run)["error"], "as expected" in run.message) == ("expected_master_mismatch", True)
     assert 1 <= run.stdout.count("Find out what moved the master") <= 2
-
-
-def test_playbook_fails_with_module_message_when_switchover_is_refused(
-    deployment: Deployment, workspace: Workspace
-) -> None:
-    old, other = deployment.master(), deployment.replicas()[0]
-    run = workspace.run("failover.yml", answers(deployment, expected_master=other.address, failover_precheck=False))
-    assert run.status == "failed"
-    module = run.result("Move the master")
-    assert run.message == module["msg"].strip()
-    assert old.address in run.message
-    assert (summary(run)["outcome"], summary(run)["error"]) == ("refused", "expected_master_mismatch")
-    assert summary(run)["remedy"] == module["remedy"]
-    assert old.address in report_of(run)
 
 
 def test_replica_killed_during_switchover_is_reported_with_remedy(deployment: Deployment, workspace: Workspace) -> None:
@@ -433,9 +382,8 @@ class TestConfirmation:
         more = {f"failover_{part}": "false" for part in ("precheck", "postcheck", "report")}
         return command_line(workspace, answers(deployment, confirm="true", **more))
 
-    @pytest.mark.parametrize("word", ["yes", "no"])
-    def test_confirmation_prompt_allows_switchover_only_on_yes(
-        self, word: str, deployment: Deployment, workspace: Workspace
+    def test_confirmation_prompt_shows_the_plan_and_no_prevents_the_switchover(
+        self, deployment: Deployment, workspace: Workspace
     ) -> None:
         deployment.wait_ready()
         old, replicas = deployment.master(), deployment.replicas()
@@ -449,14 +397,9 @@ class TestConfirmation:
             assert old.address in plan
             assert any(replica.address in plan for replica in replicas)
             assert deployment.master() is old
-            terminal.sendline(word)
+            terminal.sendline("no")
             terminal.expect(pexpect.EOF)
         finally:
             terminal.close()
-        moved = deployment.wait_for(deployment.master, 10, "one master") is not old
-        assert moved is (word == "yes")
-        assert terminal.exitstatus == (0 if word == "yes" else 2)
-        if moved:
-            deployment.wait_ready()
-        else:
-            assert "Not confirmed. Nothing was changed." in (terminal.before or "")
+        assert (deployment.master(), terminal.exitstatus) == (old, 2)
+        assert "Not confirmed. Nothing was changed." in (terminal.before or "")

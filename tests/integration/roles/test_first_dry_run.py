@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import re
-from dataclasses import replace
 
 from lab.runners.playbooks import Workspace
 from lab.runners.remedies import follow_remedy
@@ -42,27 +41,3 @@ def test_dry_run_lists_all_that_a_master_with_an_unresolvable_name_needs(workspa
         assert "Sentinel knows the master as" not in output
         deployment.type(workspace, printed_failback_command(output))
         assert deployment.master() is first
-
-
-def test_drill_passes_after_one_refusal_if_the_inventory_has_longer_names_than_sentinel(workspace: Workspace) -> None:
-    settings = replace(MONITORED_BY_NAME, nodes=f"{MONITORED_BY_NAME.nodes}; replica-announce-ip {{name}}")
-    with CustomDeployment(settings) as deployment:
-        host, port = "node-0.test.invalid", deployment.master().port
-        (workspace.folder / "hosts.ini").write_text(
-            f"{host} ansible_connection=local ansible_python_interpreter={workspace.python}\n"
-        )
-        address_map = ",".join(f"{name}={ip}" for name, ip in deployment.names.items())
-        command = (
-            f"ansible-playbook redis_ha.sentinel.drill -i hosts.ini --check -e sentinels={deployment.sentinel_addresses[0]}"
-            f" -e master_name=mymaster -e drill=true -e drill_become=false -e address_map={address_map}"
-        )
-
-        def refusal(name: str) -> str:
-            status, output = workspace.type(f"{command} -e expected_master={name}:{port}")
-            assert status == 2, output
-            return " ".join(output.split())
-
-        assert f"the nearest name is {host}. Name the master's host in drill_host" in refusal("node-0.test")
-        master, named = re.findall(r"set expected_master to (\S+), and drill_host to (\S+)\. ", refusal(host))[0]
-        assert (master, named) == (f"node-0.test:{port}", host)
-        deployment.type(workspace, f"{command} -e expected_master={master} -e drill_host={named}")

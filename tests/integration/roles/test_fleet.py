@@ -162,11 +162,12 @@ def test_failed_batch_stops_its_job_slice_and_fleet_report_merges_all_slices(
     handed_on = {**stopped.artifacts, **checked.artifacts}
     assert len(handed_on.keys() - {"redis_ha_report"}) == 3
 
-    given = {**handed_on, "report_directory": str(tmp_path), "report_name": "whole"}
+    given = {**handed_on, "report_directory": str(tmp_path), "report_name": "whole", "report_formats": ""}
     whole = workspace.run("fleet_report.yml", given, inventory=first + mail)
     assert whole.message.startswith(
         "4 deployments, 2 masters: 1 switched, 1 fit. Failed: lost. No result, perhaps not begun: shop."
     )
+    assert (tmp_path / "whole.md").exists(), "a blank answer means both formats"
     page = (tmp_path / "whole.html").read_text()
     assert all(name in page for name in ("wiki", "lost", "shop", "mail-1"))
     chosen = {**checked.artifacts, "report_directory": str(tmp_path), "fleet_hosts": "shop,mail-*"}
@@ -188,22 +189,18 @@ def test_unreachable_host_in_hook_fails_deployment_and_stops_later_batches(
     # Nothing listens on port 1.
     hosts = inventory(fleet, names, search="ansible_connection=ssh ansible_host=127.0.0.1 ansible_port=1")
     stopped = run(
-        workspace, hosts, fleet_role="failover", fleet_serial=serial, failover_after_tasks=str(hook), report_name="all"
+        workspace,
+        hosts,
+        fleet_role="failover",
+        fleet_serial=serial,
+        failover_after_tasks=str(hook),
+        report_name="all",
+        report_formats="",
     )
     moved = {name for name in names if fleet[name].master() is not old[name]}
     assert stopped.status == "failed"
     assert "Failed: search. No result, perhaps not begun: chat." in (workspace.reports / "all.html").read_text(), moved
+    assert (workspace.reports / "all.md").exists(), "a blank answer means both formats"
     assert moved == {"shop", "search"}
     assert "left no result" in stopped.artifacts["redis_ha_fleet_of_search"]["failure"]
     assert not stopped.artifacts["redis_ha_fleet_of_shop"]["failure"]
-
-
-def test_blank_report_formats_falls_back_to_html_and_markdown(fleet: Fleet, workspace: Workspace) -> None:
-    """The second batch also writes the report before it begins."""
-    hosts, blank = inventory(fleet, ("shop", "chat")), {"report_formats": ""}
-    checked = run(workspace, hosts, fleet_role="precheck", fleet_serial="1", report_name="all", **blank)
-    assert checked.status == "successful", checked.message
-    given = {**checked.artifacts, **blank, "report_name": "whole"}
-    whole = workspace.run("fleet_report.yml", given, inventory=hosts)
-    assert whole.status == "successful", whole.message
-    assert {"all.html", "all.md", "whole.html", "whole.md"} <= {path.name for path in workspace.reports.iterdir()}

@@ -112,10 +112,9 @@ RESULTS = say(
 )
 
 
-@pytest.mark.parametrize("hook", ["before", "after"])
-def test_role_in_a_hook_leaves_the_results_and_the_summary_alone(own, hook):
+def test_role_in_a_hook_leaves_the_results_and_the_summary_alone(own):
     own.write("hook.yml", [CORDON])
-    given = {f"failover_{hook}_tasks": "hook.yml", "failover_target": "east3"}
+    given = {"failover_after_tasks": "hook.yml", "failover_target": "east3"}
     ended = own.run(play(role_task("failover"), RESULTS, hosts="east2", vars=given))
     assert (ended.status, ended.shown("HAS")) == (0, ["switched 127.0.0.33 True True mymaster"])
     assert "Ansible has ended the run" not in ended.text

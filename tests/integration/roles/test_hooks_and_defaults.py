@@ -1,14 +1,13 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Per-host facts from hooks, and `module_defaults`, in a user's own play."""
+"""Per-host facts from hooks in a user's own play."""
 
 from __future__ import annotations
 
 import pytest
 
 from lab.releases.plays import show_variables_task, variables_read
-from lab.runners.modules import run_module
 from lab.sites.user_plays import play, role_task
 
 pytestmark = pytest.mark.timeout(900)
@@ -58,14 +57,3 @@ def test_facts_that_a_hook_delegates_stay_on_their_hosts_and_shared_ones_replace
     given = {"failover_after_tasks": "hook.yml", "redis_ha_run_once": run_once, "of_play": "default"}
     read = variables_read(own.run(play({"set_fact": EARLIER}, role_task("failover"), shown, hosts="east", vars=given)))
     assert {name: " ".join(of_host[name] for of_host in read.values()) for name in ON_EACH_HOST} == ON_EACH_HOST
-
-
-def test_module_warns_when_avoid_option_makes_switchover_to_target_a_no_op(own):
-    target, master, other = own.east.nodes()
-    asked = {"sentinels": own.east.sentinel_addresses, "master_name": "mymaster", "target": target.address}
-    result = run_module("failover", **asked, avoid=[other.host])
-    assert (result["outcome"], own.east.master()) == ("unchanged", master)
-    warnings = [note for note in result["notes"] if note.startswith("warning: ")]
-    assert f"not moved to the target {target.address}" in " ".join(warnings)
-    run_module("failover", **asked)
-    assert own.east.master() is target

@@ -84,13 +84,6 @@ def test_misspelt_host_is_refused_with_the_nearest_name(own):
     assert "has no port" not in ended.text
 
 
-def test_limit_that_leaves_out_a_changing_node_is_warned_of_on_the_screen_and_in_the_report(own):
-    ended = by_dns(own, f"redis_ha.sentinel.failover --check --limit {NAMES[0]} -e target={NAMES[2]}")
-    warning = ONLY_SELECTS.format(f"{NAMES[1]}, {NAMES[2]}")
-    assert (ended.status, f"[WARNING]: {warning}" in ended.text) == (0, True)
-    assert "only selects the deployment" in next(own.workspace.folder.glob("reports/*.md")).read_text()
-
-
 def test_limit_is_warned_of_only_for_the_nodes_that_change(own):
     own.write(
         "site.yml",
@@ -110,7 +103,9 @@ def test_switchover_under_a_limit_needs_no_vault_password_of_another_environment
     own.write("group_vars/west/vault.yml", "$ANSIBLE_VAULT;1.1;AES256\n3030\n")
     zone = own.write("zone", "[zone]\neast1\nwest1\n")
     ended = own.type(f"ansible-playbook -i hosts -i {zone} redis_ha.sentinel.failover --limit east1 -e target=east3")
-    assert (ended.status, ended.moves, ONLY_SELECTS.format("east2, east3") in ended.text) == (0, 1, True), ended.text
+    warning = f"[WARNING]: {ONLY_SELECTS.format('east2, east3')}"
+    assert (ended.status, ended.moves, warning in ended.text) == (0, 1, True), ended.text
+    assert "only selects the deployment" in next(own.workspace.folder.glob("reports/*.md")).read_text()
 
 
 def test_keys_that_are_no_names_are_ignored(own):

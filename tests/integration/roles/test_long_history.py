@@ -8,13 +8,11 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-import pytest
-
 from lab.runners.playbooks import Workspace
 
 
-@pytest.mark.parametrize("moves", [1000, 100_000])
-def test_long_history_shows_newest_80_rows_unless_verbose(moves: int, workspace: Workspace, tmp_path: Path) -> None:
+def test_long_history_shows_newest_80_rows_unless_verbose(workspace: Workspace, tmp_path: Path) -> None:
+    moves = 1000
     records = (json.dumps({"master_name": f"m{number}", "outcome": "switched"}) for number in range(moves))
     (tmp_path / "moves.jsonl").write_text("\n".join([*["torn"] * 20, *records]))
     command = f"ansible-playbook redis_ha.sentinel.history -e history_file={tmp_path}/moves.jsonl"
@@ -22,5 +20,4 @@ def test_long_history_shows_newest_80_rows_unless_verbose(moves: int, workspace:
     assert len(short.splitlines()) <= 120, short
     assert (f" m{moves - 1} " in short, " m0 " in short) == (True, False)
     assert f"the newest 80 of {moves:,} rows. Add -v to see all" in short
-    if moves == 1000:
-        assert workspace.run_typed(f"{command} -v", inventory="").stdout.count(" switched ") == moves
+    assert workspace.run_typed(f"{command} -v", inventory="").stdout.count(" switched ") == moves

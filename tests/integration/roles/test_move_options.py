@@ -14,7 +14,6 @@ import pytest
 from lab import Deployment
 from lab.releases.records import HOSTS, inventory_for_examples
 from lab.runners.playbooks import Workspace
-from lab.runners.remedies import strip_slow_save_warnings
 
 ASKED = {"catch_up_timeout": 5, "promotion": "sentinel", "disconnect_clients": "late"}
 SHOW_ARGUMENTS = {"ANSIBLE_INJECT_INVOCATION": "true"}
@@ -25,17 +24,6 @@ def deployment() -> Iterator[Deployment]:
     with Deployment(host=HOSTS, down_after_ms=10_000) as started:
         started.ask_every_second()
         yield started
-
-
-def test_a_failback_passes_the_options_to_the_module(deployment: Deployment, workspace: Workspace) -> None:
-    target = deployment.replicas()[0]
-    given = {"sentinels": deployment.sentinel_addresses, "move_back_targets": {"mymaster": target.address}}
-    run = workspace.run("move_back.yml", {**given, **ASKED, "move_back_timeout": 77}, environment=SHOW_ARGUMENTS)
-    assert run.succeeded, run.stdout
-    (moved,) = run.result("Move the masters")["results"]
-    assert moved["invocation"]["module_args"].items() >= {**ASKED, "timeout": 77}.items()
-    assert deployment.master() is target
-    assert "WARNING" not in strip_slow_save_warnings(run.stdout)
 
 
 def test_rolling_maintenance_passes_switchover_options_to_drain_and_failback(

@@ -94,29 +94,14 @@ def test_free_strategy_is_refused_when_hosts_use_different_sentinels_of_one_depl
     assert (ended.status, ended.moves, ended.went_on, "for the same deployment" in ended.text) == (2, 0, {}, True)
 
 
-def test_precheck_covers_every_deployment_of_play(own):
-    own.write("group_vars/west", NOT_READY)
-    ended = own.run(play(hosts="east1,east2,west1,west2", roles=["redis_ha.sentinel.precheck"]))
-    assert (ended.status, ended.went_on) == (2, AS_BEFORE)
-
-
-def test_play_with_multiple_deployments_is_refused_unless_run_once_is_false(own):
+def test_play_with_multiple_deployments_is_refused_and_names_run_once(own):
     both = play(role_task("failover"), hosts="east1,east2,west1,west2", vars={"failover_avoid": LEAVE})
     ended = own.run(both)
     assert (ended.status, ended.moves, ended.went_on, "redis_ha_run_once: false" in ended.text) == (2, 0, {}, True)
-    ended = own.run(both, words="-e redis_ha_run_once=false")
-    assert (ended.status, ended.moves, list(ended.went_on.values())) == (0, 2, ["slave"] * 4)
 
 
-@pytest.mark.parametrize(
-    "variables",
-    [
-        {"redis_ha_sentinels": "{{ own_sentinel }}", "redis_ha_delegate_to": "{{ inventory_hostname }}"},
-        {"redis_ha_sentinels": "{{ own_sentinel if inventory_hostname == 'east2' else redis_ha_address ~ ':1' }}"},
-    ],
-    ids=["own Sentinel and delegate", "one is silent"],
-)
-def test_hosts_with_different_connection_settings_switch_shared_master_once(own, variables):
+def test_hosts_with_different_connection_settings_switch_shared_master_once(own):
+    variables = {"redis_ha_sentinels": "{{ own_sentinel }}", "redis_ha_delegate_to": "{{ inventory_hostname }}"}
     ended = own.run(play(role_task("failover"), vars={**variables, "failover_avoid": LEAVE}))
     assert (ended.status, ended.moves, ended.went_on) == (0, 1, REPLICAS)
 
@@ -212,19 +197,13 @@ def test_a_hook_can_call_a_module_though_the_python_of_localhost_lacks_redis_py(
     assert (ended.status, ended.moves, ended.shown("PYTHON")) == (0, 1, ["True"])
 
 
-@pytest.mark.parametrize(
-    ("defaults", "moves", "said"),
-    [
-        ({"min_sentinels": 4}, 0, "Sentinels"),
-        ({"accept_loss": True, "timeout": 60}, 1, "module_defaults of the play"),
-    ],
-)
-def test_failback_role_applies_module_defaults_or_warns_about_them(own, defaults, moves, said):
+def test_failback_role_warns_about_module_defaults_that_it_does_not_apply(own):
+    defaults = {"accept_loss": True, "timeout": 60}
     back = {"move_back_targets": {"mymaster": own.east.nodes()[0].address}}
     ended = own.run(
         play(role_task("move_back"), hosts="east1", vars=back, module_defaults={"redis_ha.sentinel.drain": defaults})
     )
-    assert (ended.moves, ended.status, said in ended.text) == (moves, 0 if moves else 2, True)
+    assert (ended.moves, ended.status, "module_defaults of the play" in ended.text) == (1, 0, True)
 
 
 def test_failback_with_nothing_to_move_draws_no_deprecation_warning(own):

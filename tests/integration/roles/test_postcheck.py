@@ -46,17 +46,16 @@ def test_marker_key_reaches_every_replica_and_has_ttl(deployment: Deployment, wo
     assert len(deployment.master().command("KEYS", "proof:*")) == 1
 
 
-def test_postcheck_fails_when_master_rejects_marker_key(deployment: Deployment, workspace: Workspace) -> None:
+def test_marker_write_fails_with_the_error_of_a_master_that_rejects_it(deployment: Deployment) -> None:
     master = deployment.master()
     master.command("CONFIG", "SET", "maxmemory", "1", "maxmemory-policy", "noeviction")
     try:
-        run = workspace.run("postcheck.yml", answers(deployment, postcheck_marker=True), project=PROJECT)
+        result = run_module("replication_marker", sentinels=deployment.sentinel_addresses, master_name="mymaster")
     finally:
         master.command("CONFIG", "SET", "maxmemory", "0")
-    assert run.status == "failed"
-    told = " ".join(run.message.split())
-    assert re.search(rf"{master.address}: .*'maxmemory'\. The master refuses the write.*check marker", told)
-    assert run.result("Verify that a test write")["master"]["port"] == master.port
+    assert (result["error"], result["master"]["port"]) == ("marker_not_written", master.port)
+    assert re.search(rf"{master.address}: .*'maxmemory'", result["msg"])
+    assert result["remedy"].startswith("The master refuses the write")
 
 
 def test_marker_result_names_replica_where_key_cannot_be_read(deployment: Deployment) -> None:

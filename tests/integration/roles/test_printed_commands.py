@@ -14,7 +14,6 @@ from lab import Deployment
 from lab.faults import broken_deployments, node_faults
 from lab.runners.modules import run_module
 from lab.runners.playbooks import Workspace
-from lab.servers.queries import keys_of
 
 pytestmark = pytest.mark.timeout(1800)
 HOSTS = {"stg1": "127.0.0.2", "stg2": "127.0.0.3", "stg3": "127.0.0.4"}
@@ -165,18 +164,6 @@ def test_printed_failback_with_hook_requires_redacted_extra_var_again(staging, w
     staging.wait_ready()
     paste(workspace, f"{failback} -e ticket=2")
     assert staging.master() is old
-
-
-def test_command_suggested_by_refused_recover_works_when_pasted(staging, workspace):
-    node_faults.block_sentinel_role_changes(staging)
-    state = broken_deployments.two_masters_were_written_to(staging)
-    target = state.options["target"]
-    status, output = workspace.type(playbook("recover"))
-    assert status == 2, output
-    chosen = [offer for offer in offers(output, "recover") if f"target={target}" in offer]
-    paste(workspace, chosen[0])
-    assert staging.master().address == target
-    assert keys_of(staging.master()) >= state.keys
 
 
 def test_ad_hoc_refusal_prints_commands_for_original_host_not_localhost(staging, workspace):

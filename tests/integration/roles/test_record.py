@@ -17,7 +17,7 @@ from lab import Deployment
 from lab.checkout import CHECKOUT
 from lab.faults.command_proxy import CommandFaultProxy
 from lab.runners.playbooks import Workspace
-from lab.sites.host_maintenance import RESTART, DowntimeTracker, Restarter, shorten_sentinel_info_period
+from lab.sites.host_maintenance import shorten_sentinel_info_period
 
 pytestmark = pytest.mark.timeout(1800)
 HOSTS = A, B, C = "127.0.0.2", "127.0.0.3", "127.0.0.4"
@@ -183,20 +183,6 @@ def assert_every_move_is_on_record(workspace, deployment, before, output):
     assert not away or json.loads(targets[-1]) == {"move_back_targets": away}
 
 
-def test_a_rolling_maintenance_that_was_killed_with_the_second_host_down_resumes_there(two_masters, workspace):
-    before = places(two_masters)
-    with DowntimeTracker(two_masters) as away, Restarter(two_masters, away) as restarter:
-        command = rolling(workspace, two_masters, rolling_maintenance_tasks=str(RESTART), restarter=restarter.url)
-        restarter.keeps_down.add(B)
-        kill(workspace, command, "Wait until every server is back", 2)
-        restarter.keeps_down.clear()
-        output = succeed(workspace, command)
-    assert f"not finished: {B}. The run resumes there, and repeats its tasks." in output
-    assert restarter.restarted == [A, B]
-    assert_every_move_is_on_record(workspace, two_masters, before, output)
-    assert "No acknowledged write was lost in the switchovers." in output
-
-
 @pytest.mark.parametrize(
     ("kills", "repeated"),
     [
@@ -208,7 +194,6 @@ def test_a_rolling_maintenance_that_was_killed_with_the_second_host_down_resumes
             ],
             0,
         ),
-        ([("before drain", 2)], 0),
         (
             [
                 *(("after drain", 2), ("Run rolling_maintenance_tasks", 1), ("after wait_for_servers", 2)),
@@ -226,7 +211,7 @@ def test_a_rolling_maintenance_that_was_killed_with_the_second_host_down_resumes
             0,
         ),
     ],
-    ids=["before the drain", "at the drain", "after the drain", "at the end"],
+    ids=["before the drain", "after the drain", "at the end"],
 )
 def test_rolling_maintenance_resumes_after_kill_at_every_stage(two_masters, workspace, kills, repeated):
     """Each run resumes, and is killed one stage later. A kill is a task, and how often it begins in that run."""

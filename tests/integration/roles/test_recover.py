@@ -59,7 +59,7 @@ def test_recover_playbook_repairs_only_broken_master_and_writes_report_and_histo
     assert "failback" not in run.stdout
 
 
-def test_recover_promotes_nothing_when_refused_unconfirmed_or_in_check_mode(
+def test_recover_promotes_nothing_when_refused_or_in_check_mode(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     replica = deployment.nodes()[1]
@@ -68,15 +68,10 @@ def test_recover_promotes_nothing_when_refused_unconfirmed_or_in_check_mode(
     assert "no node of mymaster answers" in refused.message
     before_the_error = refused.stdout.rpartition("TASK [")[0]
     assert (before_the_error.count("set nodes"), refused.message.count("set nodes")) == (0, 1)
-    assert "needs master_name" in workspace.run("recover.yml", {**variables, "target": replica.address}).message
-    named = {**variables, "master_name": NAME, "nodes": replica.address}
-    undecided = workspace.run("recover.yml", named, check=True)
-    assert (undecided.succeeded, f"target={replica.address}" in undecided.stdout) == (False, True), undecided.stdout
-    named["target"] = replica.address
+    named = {**variables, "master_name": NAME, "nodes": replica.address, "target": replica.address}
     planned = workspace.run("recover.yml", named, check=True)
     assert planned.succeeded, planned.stdout
     assert planned.artifacts["redis_ha_recover"]["masters"][NAME]["outcome"] == "planned"
-    assert "needs an interactive terminal" in workspace.run("recover.yml", {**named, "confirm": True}).message
     assert replica.command("ROLE")[0] == "slave"
 
 

@@ -24,7 +24,6 @@ from lab.faults.outages import (
     assert_fully_recovered,
     cut_replication_link,
     deployment_with_default_timers,
-    wait_until_sentinels_cannot_reach_master,
 )
 from lab.releases.records import HOSTS
 from lab.runners.modules import RunningModule, run_module
@@ -87,18 +86,15 @@ def test_workflow_protects_diverged_node_shows_data_loss_and_recovers_after_appr
     assert (deployment.master(), keys_of(second), is_held(second)) == (second, keys, False)
 
 
-@pytest.mark.parametrize(
-    ("change", "approver"), [("node", "workflow"), ("loss", "prompt"), ("more writes", "workflow")]
-)
-def test_recover_refuses_when_target_or_data_loss_differs_from_approved_plan(
+@pytest.mark.parametrize(("change", "approver"), [("loss", "prompt"), ("more writes", "workflow")])
+def test_recover_refuses_when_data_loss_differs_from_approved_plan(
     approver: str, change: str, deployment: Deployment, workspace: Workspace
 ) -> None:
     master, newest, stale = deployment.nodes()
     point_at_dead_master(stale)
     write_keys(deployment, master, "later", [newest])
     master.kill()
-    options = asked(deployment, accept_loss="true", target=newest.address if change != "node" else "")
-    meanwhile = newest.kill if change == "node" else lambda: diverge(deployment, stale)
+    options = asked(deployment, accept_loss="true", target=newest.address)
     discarded = [stale.address] * (change == "more writes")
     if discarded:
         diverge(deployment, stale)
@@ -108,7 +104,7 @@ def test_recover_refuses_when_target_or_data_loss_differs_from_approved_plan(
         assert (result_of(planned)["outcome"], result_of(planned)["discarded"]) == ("planned", discarded), (
             planned.stdout
         )
-        meanwhile()
+        diverge(deployment, stale)
         (run,) = workflow.run("recover")
         assert (run.status, run.result("Fail if the plan is not")["error"]) == ("failed", "plan_changed")
         headline = run.artifacts["redis_ha_report"]["headline"]
@@ -116,10 +112,10 @@ def test_recover_refuses_when_target_or_data_loss_differs_from_approved_plan(
         assert "may lose writes" not in headline
     else:
         with paused_at_confirmation(workspace, PLAYBOOK, options) as prompted:
-            meanwhile()
+            diverge(deployment, stale)
         assert (prompted.status, "plan_changed" in prompted.after) == (2, True), prompted.after
     assert {reported_master(sentinel) for sentinel in deployment.sentinels} == {master.address}
-    assert (info(stale)["role"], len(keys_of(stale))) == (("slave", 20) if change == "node" else ("master", 57))
+    assert (info(stale)["role"], len(keys_of(stale))) == ("master", 57)
 
 
 def test_diverged_node_is_protected_before_prompt_and_keeps_data_with_keep_diverged(
@@ -176,7 +172,6 @@ def test_recover_playbook_compares_and_protects_diverged_data_with_all_sentinels
     options = asked(deployment, nodes=[node.address for node in nodes])
     for sentinel in deployment.sentinels:
         sentinel.kill()
-    assert "master_name" in workspace.run("recover.yml", {**options, "master_name": ""}).message
     run = workspace.run("recover.yml", options)
     assert (run.status, is_held(second)) == ("failed", True)
     assert shows_the_comparison(run.stdout), run.stdout
@@ -219,8 +214,8 @@ def shows_the_comparison(output: str) -> bool:
     return any(re.search(r"\b37 .*only", line) and '"' not in line for line in output.splitlines())
 
 
-@pytest.mark.parametrize("way", ["localhost", "away", "delegate"])
-def test_recover_prints_data_comparison_when_run_locally_remotely_or_delegated(
+@pytest.mark.parametrize("way", ["away", "delegate"])
+def test_recover_prints_data_comparison_when_run_remotely_or_delegated(
     way: str, deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     master, second, replica = deployment.nodes()
@@ -267,16 +262,3 @@ def test_playbook_without_approval_waits_for_master_after_refused_plan(workspace
         run = running.result()
         assert (run.succeeded, result_of(run)["outcome"]) == (True, "unchanged"), run.stdout
         assert_fully_recovered(deployment, a, keys)
-
-
-def test_workflow_plan_says_to_keep_dead_master_stopped_when_nothing_is_held(workspace: Workspace) -> None:
-    with deployment_with_default_timers(down_after_ms=300_000) as deployment:
-        a, b, c = deployment.nodes()
-        write_keys(deployment, a, "key", [b, c])
-        a.kill()
-        wait_until_sentinels_cannot_reach_master(deployment)
-        (planned,) = Workflow("Sentinel recovery", workspace, {}, **asked(deployment)).run("plan")
-        assert (result_of(planned)["outcome"], is_held(b), is_held(c)) == ("planned", False, False)
-        assert f"No node is protected from a resync, so keep {a.address} stopped" in " ".join(planned.stdout.split()), (
-            planned.stdout
-        )

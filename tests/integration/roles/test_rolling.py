@@ -111,7 +111,6 @@ def test_failed_rolling_restart_resumes_and_restarts_each_host_once_without_loss
         assert first.status == "failed"
         assert restarter.restarted == [HOSTS[4]], "the host without a master comes first"
         restarter.refuses.clear()
-        other = roll(workspace, fleet, restarter.url, state, rolling_hosts=chosen)
         second = roll_as_typed(workspace, fleet, restarter.url, state, more=f"{only}rolling_give_back=true\n")
         written = writers.end()
 
@@ -119,7 +118,6 @@ def test_failed_rolling_restart_resumes_and_restarts_each_host_once_without_loss
     assert "Done: redis-5. Left: redis-1, redis-3." in first.message
     found = first.artifacts["redis_ha_rolling"]
     assert (found["stage"], found["done"]) == ("maintenance", ["redis-5"])
-    assert "with rolling_maintenance_tasks=restart and is not done" in other.message, "these are other tasks"
     assert second.succeeded, second.stdout
     assert second.artifacts["redis_ha_rolling"]["ended_at"]
 

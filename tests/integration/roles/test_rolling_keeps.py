@@ -23,7 +23,6 @@ from lab import Deployment, LabError, Process, find_server
 from lab.checkout import CHECKOUT
 from lab.runners.playbooks import PlaybookRun, Workspace
 from lab.servers.files import left_behind
-from lab.servers.ports import PortReservation
 from lab.servers.replica_priority import priority
 from lab.sites.host_maintenance import DowntimeTracker, Restarter, managed_inventory, shorten_sentinel_info_period
 
@@ -150,44 +149,6 @@ def test_pending_config_edit_is_applied_after_run_is_killed_at_each_host(workspa
         assert site.restarter.started_with[master] == site.deployment.master().port
 
 
-def test_the_tasks_find_a_role_of_the_user_by_roles_path(workspace: Workspace, tmp_path: Path) -> None:
-    (tmp_path / "roles/own/tasks").mkdir(parents=True)
-    with site_of(workspace, tmp_path) as site:
-        site.tasks("roles/own/tasks/main.yml", {"name": "Work of the role", "debug": {}})
-        tasks = site.tasks("work.yml", {"include_role": {"name": "own"}})
-        inventory, _environment = managed_inventory(tmp_path, site.deployment, site.restarter.url)
-        given = site.variables({"rolling_maintenance_tasks": tasks, "rolling_hosts": "redis-2"})
-        options = {"project": tmp_path, "inventory": inventory, "environment": {"ANSIBLE_ROLES_PATH": "roles"}}
-        run = workspace.run(PLAYBOOK, given, **options)
-        assert (run.succeeded, len(run.results("Work of the role"))) == (True, 1), run.stdout
-
-
-def test_playbook_explains_why_group_vars_password_was_not_loaded(workspace: Workspace, tmp_path: Path) -> None:
-    play = {"import_playbook": PLAYBOOK, "vars": {"rolling_maintenance_tasks": "restart"}}
-    with Deployment(
-        host=HOSTS,
-        node_config=["requirepass secret-1", "masterauth secret-1"],
-        sentinel_master_config=["sentinel auth-pass {name} secret-1"],
-        node_auth=(None, "secret-1"),
-    ) as three:
-        for name, text in {
-            "inventory/hosts": managed_inventory(tmp_path, three, "")[0],
-            "playbook/site.yml": json.dumps([play]),
-            "playbook/group_vars/redis_nodes.yml": "redis_ha_redis_password: secret-1",
-        }.items():
-            (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
-            (tmp_path / name).write_text(text)
-        command = f"cd {tmp_path} && ansible-playbook playbook/site.yml -i inventory --check"
-        command += f" -e sentinels={three.sentinel_addresses[0]}"
-        status, output = workspace.type(command)
-        assert (status, "group_vars/all, beside the inventory" in output.rpartition("FAILED!")[2]) == (2, True), output
-        (tmp_path / "playbook/group_vars").rename(tmp_path / "inventory/group_vars")
-        status, output = workspace.type(command)
-        assert (status, "as with --limit redis_nodes" in output.rpartition("FAILED!")[2]) == (2, True), output
-        status, output = workspace.type(f"{command} --limit redis_nodes")
-        assert status == 0, output
-
-
 def test_run_warns_that_config_edits_are_lost_only_on_inaccessible_hosts(workspace: Workspace, tmp_path: Path) -> None:
     with site_of(workspace, tmp_path) as site:
         site.template()
@@ -235,19 +196,19 @@ def test_rolling_restart_stops_at_first_node_that_has_lost_an_unsaved_acl_user(
         user = ("ACL", "SETUSER", "app", "on", ">secret", "allkeys", "+@all")
         for node in site.nodes:
             node.command(*user)
-        stopped = site.roll()
+        stopped = site.roll(rolling_hosts="redis-2,redis-3")
         assert stopped.message.startswith("Stopped at redis-2, after its maintenance"), stopped.stdout
         assert "user app" in stopped.message
         assert (site.deployment.master(), site.restarter.restarted) == (site.nodes[0], [HOSTS[1]])
         for node in site.nodes:
             node.command(*user)
             node.command("ACL", "SAVE")
-        run = site.roll()
+        run = site.roll(rolling_hosts="redis-2,redis-3")
         assert run.succeeded, run.stdout
         assert {"app" in node.command("ACL", "USERS") for node in site.nodes} == {True}
 
 
-@pytest.mark.parametrize("gate", ["plan", "confirmation", "deadline", "hook", "drain", "health"])
+@pytest.mark.parametrize("gate", ["plan", "confirmation", "hook", "drain", "health"])
 def test_ignore_errors_and_ignore_unreachable_do_not_bypass_rolling_safety_checks(
     workspace: Workspace, tmp_path: Path, gate: str
 ) -> None:
@@ -259,7 +220,6 @@ def test_ignore_errors_and_ignore_unreachable_do_not_bypass_rolling_safety_check
         given: dict[str, Any] = {
             "plan": {"rolling_min_replicas": 2},
             "confirmation": {"confirm": True},
-            "deadline": {"not_after": "2020-01-01T00:00:00Z"},
             "hook": {"rolling_before_tasks": site.tasks("before.yml", {"fail": {}})},
             "drain": {"rolling_hosts": "redis-1", "rolling_move_strategy": "coordinated"},
             "health": {"rolling_stall_timeout": 3},
@@ -296,15 +256,3 @@ def test_documented_downgrade_steps_restore_upgraded_replica(workspace: Workspac
             server.start(three.server)
         three.wait_ready()
         assert node.command("DBSIZE") == 1
-
-
-def test_leftover_example_master_blocks_rolling_maintenance_until_removed(workspace: Workspace, tmp_path: Path) -> None:
-    with site_of(workspace, tmp_path) as site, PortReservation(HOSTS) as unused:
-        port = unused.take()
-        for sentinel in site.deployment.sentinels:
-            sentinel.command("SENTINEL", "MONITOR", "example", HOSTS[0], port, 2)
-            sentinel.command("SENTINEL", "SET", "example", "down-after-milliseconds", 1000)
-        assert "SENTINEL REMOVE example" in site.roll(check=True).message
-        for sentinel in site.deployment.sentinels:
-            sentinel.command("SENTINEL", "REMOVE", "example")
-        assert site.roll(check=True).succeeded

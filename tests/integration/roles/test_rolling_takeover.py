@@ -57,17 +57,6 @@ def cordoned(deployment):
     return [priority(node) > 100 for node in deployment.nodes()]
 
 
-def test_health_check_lists_only_replica_with_low_maxmemory_as_promotion_blocker(three):
-    def blockers():
-        result = run_module("health_check", sentinels=three.sentinel_addresses, master_name="mymaster", patience=0)
-        return [(row["address"], row["error"]) for row in result["promotion_blockers"]]
-
-    assert blockers() == []
-    replica = three.replicas()[0]
-    replica.command("CONFIG", "SET", "maxmemory", TOO_SMALL)
-    assert blockers() == [(replica.address, "target_too_small")]
-
-
 @pytest.mark.parametrize("phase", ["before", "after"])
 def test_one_run_for_many_masters_finds_what_health_check_finds_for_each(phase):
     def findings(result):

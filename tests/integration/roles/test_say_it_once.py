@@ -49,12 +49,9 @@ def test_remedies_work_on_nodes_without_config_file(without_files: Deployment) -
     assert remedies().keys() == {"config_file"}
 
 
-@pytest.mark.parametrize("precheck", [True, False])
-def test_missing_config_files_are_reported_once(
-    without_files: Deployment, workspace: Workspace, precheck: bool
-) -> None:
+def test_missing_config_files_are_reported_once(without_files: Deployment, workspace: Workspace) -> None:
     without_files.wait_ready()
-    run = workspace.run("failover.yml", options(without_files, failover_precheck=precheck, failover_postcheck=precheck))
+    run = workspace.run("failover.yml", options(without_files))
     assert run.succeeded, run.stdout
     screen = strip_slow_save_warnings(run.stdout)
     assert screen.count("configuration file") == screen.count("have no configuration file") == 1, run.stdout
@@ -70,25 +67,15 @@ def test_avoiding_the_only_host_suggests_a_target_that_works(deployment: Deploym
     assert deployment.master().address == target
 
 
-UNKNOWN = ({"master_name": "mymastr"}, "'mymastr'", "master_unknown")
-# test_failover.py has the failed pre-check and the unknown master of that playbook.
-REFUSALS = [
-    ("failover", {"target": "127.0.0.9:1", "confirm": True}, "127.0.0.9:1", "target_unknown"),
-    ("drain", {"drain_hosts": "127.0.0.9"}, "is on 127.0.0.9; the servers are on", "hosts_unknown"),
-    ("cordon", {"cordon_hosts": "127.0.0.9"}, "is on 127.0.0.9; the servers are on", "hosts_unknown"),
-    ("forget", *UNKNOWN),
-    ("recover", *UNKNOWN),
-]
-
-
-@pytest.mark.parametrize(("playbook", "variables", "cause", "code"), REFUSALS)
-def test_refused_playbook_shows_cause_in_last_error_and_error_code_in_summary(
-    deployment: Deployment, workspace: Workspace, playbook: str, variables: dict[str, Any], cause: str, code: str
+def test_refused_forget_shows_cause_in_last_error_and_error_code_in_summary(
+    deployment: Deployment, workspace: Workspace
 ) -> None:
+    """The transcripts have a refusal of each other playbook."""
     deployment.wait_ready()
-    run = workspace.run(f"{playbook}.yml", options(deployment, **variables))
-    assert cause in run.message, run.stdout
-    assert f"outcome   refused (error code {code})" in run.stdout, run.stdout
+    run = workspace.run("forget.yml", options(deployment, master_name="mymastr"))
+    assert "'mymastr'" in run.message, run.stdout
+    assert "outcome   refused (error code master_unknown)" in run.stdout, run.stdout
+    assert run.artifacts["redis_ha_forget"]["error"] == "master_unknown"
 
 
 @pytest.mark.parametrize("playbook", ["precheck", "status"])

@@ -29,7 +29,6 @@ if [ -e "dead-$host" ]; then echo "ssh: connect to host $host port 22: No route 
 env -i HOME="$HOME" PATH="$PATH" sh -c "$command" >answer-$$
 ended=$?
 if [ -e "dying-$host" ] && grep -qf "dying-$host" answer-$$; then touch "dead-$host"; exit 255; fi
-echo "$host" >last-host
 cat answer-$$
 exit $ended
 """
@@ -60,11 +59,6 @@ class Site:
     @property
     def master_host(self):
         return f"stg{self.staging.master().host[-1]}"
-
-    def without_redis_py(self, host):
-        python = self.write("bare-python", f'#!/bin/sh\nexec {self.workspace.python} -S "$@"\n')
-        python.chmod(0o755)
-        self.write(f"host_vars/{host}", {"ansible_python_interpreter": str(python)})
 
     def promotions(self):
         return sum(node.log_text().count("MASTER MODE enabled") for node in self.staging.nodes())
@@ -125,15 +119,14 @@ def questions(deployment):
     ]
 
 
-@pytest.mark.parametrize("limit", ["staging,localhost", "stg3"])
-def test_the_limit_selects_the_deployment_and_hooks_stay_on_the_controller(site, limit):
+def test_the_limit_selects_the_deployment_and_hooks_stay_on_the_controller(site):
     old, asked = site.master_host, questions(site.production)
     for number in (1, 2, 3):
         site.write(f"dead-stg{number}", "")
     hook = site.write("hook.yml", [{"command": "touch {{ report_directory }}/hook"}])
     # The names of the site resemble ours, but belong to a vault, or to roles that do not run.
     site.write("own.yml", {"vault_sentinel_password": "x", "recovery_target": "immediate", "cordon_hosts": "k8s-1"})
-    status, _output = site.run(f"failover --limit {limit} -e avoid={old} -e failover_after_tasks={hook} -e @own.yml")
+    status, _output = site.run(f"failover --limit stg3 -e avoid={old} -e failover_after_tasks={hook} -e @own.yml")
     assert status == 0
     assert site.master_host != old
     assert questions(site.production) == asked
@@ -148,14 +141,12 @@ def test_limit_to_staging_is_refused_when_hosts_inherit_production_sentinels(sit
     assert questions(site.production) == asked
 
 
-def test_limit_matching_multiple_deployments_works_for_status_but_not_drain(site):
+def test_limit_matching_multiple_deployments_works_for_status(site):
     status, output = site.run("status --limit redis", ANSIBLE_SHOW_CUSTOM_STATS="1")
     assert status == 0
     assert sorted(re.findall(r"The deployment of (\w+)", output)) == ["prod1", "stg1"]
     assert f'"prod1/mymaster": "{site.production.master().address}"' in output
     assert f'"stg1/mymaster": "{site.staging.master().address}"' in output
-    status, output = site.run("drain --limit redis -e drain_hosts=stg1")
-    assert (status, "limit_ambiguous" in output, "sentinel.fleet" in output) == (2, True, True)
 
 
 def test_status_with_a_limit_fails_if_there_is_no_master(site):
@@ -186,15 +177,6 @@ def test_rolling_maintenance_honors_limit_and_delegates_to_host_not_under_mainte
     assert [path.name for path in site.workspace.folder.glob("done-*")] == ["done-stg1"]
 
 
-def test_modules_run_on_first_reachable_delegate_with_redis_py(site):
-    site.write("dead-stg1", "")
-    site.without_redis_py("stg2")
-    status, output = site.run("status --limit staging -e redis_ha_delegate_to=staging")
-    assert (status, "python3-redis" in output) == (0, True)
-    assert (site.workspace.folder / "last-host").read_text() == "stg3\n"
-    assert site.staging.master().address in output
-
-
 def test_switchover_is_refused_with_report_when_no_delegate_is_reachable(site):
     site.write("dead-stg1", "")
     status, output = site.run("failover --limit staging -e redis_ha_delegate_to=stg1")
@@ -202,10 +184,9 @@ def test_switchover_is_refused_with_report_when_no_delegate_is_reachable(site):
     assert "stg1 is unreachable" in next(site.workspace.reports.glob("*.md")).read_text()
 
 
-@pytest.mark.parametrize("last_words", ['"checks"', '"outcome": "switched"'], ids=["pre-check", "move"])
-def test_next_delegate_takes_over_from_lost_one_without_second_switchover(site, last_words):
+def test_next_delegate_takes_over_from_lost_one_without_second_switchover(site):
     old, promotions = site.master_host, site.promotions()
-    site.write("dying-stg1", last_words)
+    site.write("dying-stg1", '"outcome": "switched"')
     status, _output = site.run("failover --limit staging -e redis_ha_delegate_to=staging")
     assert (site.workspace.folder / "dead-stg1").exists()
     assert (status, site.promotions()) == (0, promotions + 1)
@@ -265,10 +246,16 @@ def test_unreachable_delegate_is_skipped_under_mitogen(site):
     assert (status, "stg1 is unreachable" in output) == (0, True), output
 
 
-def test_drill_over_ssh_reports_stderr_of_failed_stop_command(site):
-    commands = {"drill_stop_command": "sh -c 'echo no such unit >&2; exit 1'", "drill_start_command": "true"}
+def test_drill_over_ssh_reports_stderr_of_failed_stop_command_and_runs_start_command(site):
+    started, old = site.workspace.folder / "started", site.staging.master()
+    commands = {
+        "drill_stop_command": "sh -c 'echo no such unit >&2; exit 1'",
+        "drill_start_command": f"touch {started}",
+    }
     site.write("drill.yml", {**commands, "drill": True, "drill_become": False, "drill_stop_timeout": 2})
-    status, output = site.run(f"drill --limit staging -e expected_master={site.staging.master().address} -e @drill.yml")
+    status, output = site.run(f"drill --limit staging -e expected_master={old.address} -e @drill.yml")
     assert (status, "master_not_stopped" in output) == (2, True)
+    assert (started.exists(), "did not stop within 2 s" in output) == (True, True)
+    assert site.staging.master() is old
     assert "no such unit" in next(site.workspace.reports.glob("*.md")).read_text()
     assert not list(site.workspace.temporary.glob("redis_ha_drill_*"))

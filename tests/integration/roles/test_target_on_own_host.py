@@ -16,12 +16,8 @@ TARGETS = {"failover_target": "east2", "drain_targets": {"mymaster": "east2"}}
 """The master is on east2 already."""
 
 
-@pytest.mark.parametrize(
-    "leave",
-    [role_task("failover", vars={"failover_avoid": LEAVE}), role_task("drain", vars={"drain_hosts": LEAVE})],
-    ids=["failover", "drain"],
-)
-def test_play_stops_at_host_whose_master_is_the_target_and_goes_on_without_that_target(own, leave):
+def test_play_stops_at_host_whose_master_is_the_target_and_goes_on_without_that_target(own):
+    leave = role_task("failover", vars={"failover_avoid": LEAVE})
     own.write("group_vars/east.json", TARGETS)
     ended = own.run(play(leave, hosts="east2"))
     assert (ended.status, ended.went_on, ended.moves) == (2, {}, 0)
@@ -52,3 +48,5 @@ def test_target_on_an_avoided_host_gets_a_warning_whose_remedy_ends_it():
         True,
         False,
     ]
+    (warning,) = (note for note in warned["notes"] if f"not moved to the target {target.address}" in note)
+    assert warning.startswith("warning: ")

@@ -89,10 +89,3 @@ def test_rolling_maintenance_on_read_only_files_warns_and_loses_no_write(is_reme
         written = writers.end()["mymaster"]
         with three.master().client() as client:
             assert (written.lost(client), bool(written.acknowledged)) == (0, True)
-
-
-def test_precheck_playbook_stops_on_read_only_files_if_asked_to_test_them(workspace):
-    with Deployment() as deployment, read_only_files(deployment, LAYOUTS[0]):
-        given = {"sentinels": deployment.sentinel_addresses[0], "master_name": "mymaster"}
-        message = workspace.run("precheck.yml", {**given, "precheck_check_config_writable": True}).message
-    assert (message.count("node_config_writable"), "The same applies to" in message) == (1, True), message

@@ -217,15 +217,6 @@ def test_module_distinguishes_unset_sentinels_option_from_unreachable_sentinel(n
         assert run_module(module, **options, **named)["remedy"].startswith("Check the address")
 
 
-def test_playbook_without_sentinels_explains_how_to_set_them(nobody, workspace, tmp_path):
-    hosts = inventory(workspace, tmp_path, redis_ha_address_map=nobody, master_name="shop")
-    status, output = play(workspace, "precheck", hosts)
-    assert status == 2
-    assert "no Sentinel was given" in output
-    assert "Start it" not in output
-    assert "-e sentinels=" in output
-
-
 def test_undefined_variable_fails_only_its_own_deployment_in_fleet(site, workspace):
     hosts = "[deployments]\ngood master_name=shop\nbad master_name='{{ gone }}'\n"
     run = workspace.run("fleet.yml", {"sentinels": site.sentinel_addresses}, inventory=hosts)

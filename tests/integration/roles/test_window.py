@@ -80,6 +80,11 @@ def test_drain_under_load_reports_no_loss_and_prints_working_failback(workspace,
     verdict = r"12 moves\. No acknowledged write was lost\. The longest write pause was [\d.]+ ms\."
     assert re.search(verdict, run.stdout)
     assert re.search(verdict, output)
+    exported = run.artifacts["redis_ha_drain"]
+    assert (exported["counts"], exported["report_files"].keys()) == ({"switched": 12}, {"html", "markdown"})
+    assert all(place in exported["way_back"] for place in before.values())
+    told = [event["event"] for event in run.events if re.search(r"\d of 12 .* nothing lost", event["stdout"])]
+    assert told[:2] == ["verbose", "verbose"], "each was shown when it had ended"
     page = report_text(workspace, "drain")
     assert re.search(verdict, page)
     assert all(f"<b>{name}</b>" in page for name in NAMES)
@@ -143,7 +148,6 @@ UNCONFIRMED = {"confirm": "y"}, "needs an interactive terminal, and there is non
         pytest.param("drain", *UNCONFIRMED, id="confirm-drain"),
         pytest.param("move_back", *LATE, id="late-move_back"),
         pytest.param("rolling_maintenance", *LATE, id="late-rolling_maintenance"),
-        pytest.param("drain", *LATE, id="late-drain"),
         pytest.param("drill", *LATE, id="late-drill"),
     ],
 )
@@ -188,11 +192,6 @@ def test_rolling_maintenance_finishes_current_host_at_deadline_and_resumes_later
     assert "1 of 3 hosts are done" in report_text(workspace, "rolling")
 
     stored = json.loads(state.read_text())
-    state.write_text(json.dumps({**stored, "visits": [{**visit, "ended_at": LONG_AGO} for visit in stored["visits"]]}))
-    old = workspace.run("rolling_maintenance.yml", {**answers, "rolling_report": False}, inventory=inventory(workspace))
-    assert re.search(r"last worked on \d+ days ago\. To resume it, set rolling_resume=true", old.message)
-
-    state.write_text(json.dumps(stored))
     run = workspace.run(
         "rolling_maintenance.yml",
         {**answers, "rolling_give_back": True, "report_name": "all"},

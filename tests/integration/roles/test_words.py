@@ -54,14 +54,12 @@ def ad_hoc(workspace, options, module="failover", more=""):
 # ---- lists and addresses -------------------------------------------------------------------------------------------
 
 
-def test_module_accepts_sentinel_url_comma_separated_hosts_and_target_without_port(three_hosts, workspace):
+def test_module_accepts_sentinel_url_comma_separated_hosts_and_target_without_port(three_hosts):
     own, second, third = around(three_hosts)
     url = f"redis+sentinel://{','.join(three_hosts.sentinel_addresses)}/mymaster"
-    planned, _output = ad_hoc(
-        workspace, f"sentinels={url} master_name=mymaster avoid='{own}, {second}'", more="--check"
-    )
+    planned = run_module("failover", **given(three_hosts, sentinels=url, avoid=f"{own}, {second}"), check_mode=True)
     assert planned["new_master"]["host"] == third
-    moved, _output = ad_hoc(workspace, f"sentinels={url} master_name=mymaster target={second}")
+    moved = run_module("failover", **given(three_hosts, sentinels=url, target=second))
     assert (moved["outcome"], host(three_hosts.master())) == ("switched", second)
     assert run_module("failover", **given(three_hosts, target=second))["outcome"] == "unchanged"
     nowhere = run_module("failover", **given(three_hosts, target="127.0.0.9"))

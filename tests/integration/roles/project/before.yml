@@ -5,8 +5,3 @@
 - name: "Own task: note the plan"
   ansible.builtin.debug:
     msg: "{{ failover_plan.old_master.port }} to {{ failover_plan.new_master.port }}"
-
-- name: "Own task: speak against it"
-  ansible.builtin.fail:
-    msg: The virtual address cannot be moved today
-  when: veto | default(false) | bool

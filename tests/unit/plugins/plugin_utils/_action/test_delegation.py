@@ -200,6 +200,20 @@ PLAYBOOK = {"redis_ha_playbook": "status"}
             {},
             "No password is set there: unset redis_ha_redis_password. If the others have one, set requirepass instead.",
         ),
+        (
+            hints.NAME_A_SENTINEL,
+            "localhost",
+            None,
+            PLAYBOOK,
+            "Name a Sentinel with -e sentinels=HOST:26379, or set redis_ha_sentinels in group_vars/all.",
+        ),
+        (
+            hints.GIVE_PASSWORD.format(**hints.LOGIN_NAMES[hints.SENTINEL]),
+            "localhost",
+            None,
+            {"awx_job_id": 7},
+            'In AWX, attach a credential with "Password of the Sentinels" to the job template.',
+        ),
         (hints.FOR_A_DRAIN, "localhost", None, {}, "(for a drain, drain_master_names)"),
         (hints.DELEGATE, "localhost", None, {}, "(redis_ha_delegate_to)"),
         (hints.CHECK_ADDRESS, "localhost", None, {}, hints.CHECK_ADDRESS),
@@ -207,7 +221,8 @@ PLAYBOOK = {"redis_ha_playbook": "status"}
     ],
 )
 def test_remedy_fits_how_the_run_was_started(task_vars, monkeypatch, general, host, exported, variables, fitting):
-    monkeypatch.delenv("REDIS_PASSWORD", raising=False)
+    for name in ("REDIS_PASSWORD", "REDIS_SENTINEL_PASSWORD", "REDIS_SENTINELS"):
+        monkeypatch.delenv(name, raising=False)
     if exported is not None:
         monkeypatch.setenv("REDIS_PASSWORD", exported)
     task = RoleTask("failover", **{host: {"failed": True, "msg": f"No. {general}", "remedy": general}})

@@ -95,6 +95,11 @@ def test_drain_failback_disables_rewrite_config_only_if_disabled_for_every_maste
     assert ("rewrite_config=false" in " ".join(words(ended)).lower()) == (of_other == "rewrite_config=false")
 
 
+def test_drain_failback_has_the_waivers_that_its_switchover_asks_for():
+    ended = drain(moved(way_back="ansible -a 'waivers=takeover_settings'"))
+    assert "waivers=takeover_settings" in words(ended)
+
+
 def test_report_artifact_is_size_limited_and_free_of_jinja_delimiters():
     ended = drain(*(moved(f"{{{{ master-{number}") for number in range(600)), options={"history_file": ""})
     page = ended["ansible_stats"]["data"]["redis_ha_report"]["markdown"]

@@ -6,6 +6,11 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model import hints
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.connection_hints import (
+    ModuleContext,
+    with_fitting_remedies,
+)
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.main import Asked, GuardError, admit
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.request_line import understood
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.resolver import OptionError, Resolver
@@ -141,6 +146,7 @@ def test_precheck_and_postcheck_inherit_switchover_options():
             "option_unsupported dry_run does not make this playbook a dry run; use --check",
         ),
         ({"drain_hosts": "a"}, "option_unsupported drain_hosts is not an option of the playbook failover"),
+        ({"fail_on": "critical"}, "option_unsupported fail_on is not an option of the playbook failover"),
         ({"drain_not_after": 5}, "option_unsupported which has not_after and failover_not_after"),
     ],
 )
@@ -432,3 +438,27 @@ def test_new_master_in_own_play_warns_with_the_variable_of_the_role():
 )
 def test_variable_that_is_not_meant_as_a_missing_option_gets_no_warning(inventory, extra):
     assert admitted(inventory=inventory, **extra).warnings == ()
+
+
+def fitting(remedy, role):
+    """A module's remedy, as the playbook of a role prints it."""
+    context = ModuleContext("localhost", False, False, True, (), (), ["redis_ha_playbook"], lambda _: [], role=role)
+    return with_fitting_remedies({"msg": remedy}, context)["msg"]
+
+
+@pytest.mark.parametrize("role", ["failover", "drain", "move_back", "drill", "rolling"])
+@pytest.mark.parametrize(
+    ("remedy", "option", "value"),
+    [(hints.ACCEPT_LOSS, "accept_loss", True), (hints.GO_UNCHECKED, "strategy", "coordinated")],
+)
+def test_variable_that_a_playbook_names_for_a_consent_reaches_the_module(role, remedy, option, value):
+    *_, variable, _to, word = fitting(remedy, role).removesuffix(".").split()
+    playbook = {"rolling": "rolling_maintenance"}.get(role, role)
+    assert admitted(playbook, {"drain_hosts": "a"}, **{variable: word}).roles["move"][option] == value
+
+
+def test_precheck_names_its_own_consents_and_takes_them():
+    assert fitting(hints.ACCEPT_LOSS, "precheck").endswith("For this pre-check, add takeover_data to waivers.")
+    assert fitting(hints.GO_UNCHECKED, "precheck").endswith("set precheck_strategy to coordinated.")
+    found = options("precheck", waivers="takeover_data", precheck_strategy="coordinated")
+    assert (found["waivers"], found["strategy"]) == (["takeover_data"], "coordinated")

@@ -258,7 +258,7 @@ def test_settings_restore_is_skipped_if_new_master_address_is_masked() -> None:
 def test_failback_command_with_masked_address_is_omitted() -> None:
     found = run(move={**SWITCHED, "way_back": f"ansible localhost -a target={MASK}"})["result"]
     assert found["way_back"] is None
-    assert "failback" in found["notes"][-1]
+    assert "the failback command is not shown" in found["notes"][-1]
     assert run(move={**SWITCHED, "way_back": "ansible"})["result"]["way_back"] == "ansible"
 
 
