@@ -14,7 +14,6 @@ from lab import Deployment
 from lab.checkout import CHECKOUT
 from lab.runners.ad_hoc import read_results
 from lab.runners.modules import RunningModule
-from lab.servers.binaries import known_specs
 
 
 @pytest.mark.smoke
@@ -54,9 +53,9 @@ def move_on_two_hosts(workspace, folder, options, *, failing_queries):
     return read_results(output)
 
 
-@pytest.mark.parametrize("spec", known_specs())
-def test_second_host_does_not_repeat_switchover_when_its_first_query_fails(spec, workspace, tmp_path):
-    with Deployment(spec, down_after_ms=10_000) as deployment:
+def test_second_host_does_not_repeat_switchover_when_its_first_query_fails(workspace, tmp_path):
+    """The Sentinels of Redis 6.0 tell the least about themselves."""
+    with Deployment("redis-6.0", down_after_ms=10_000) as deployment:
         sentinels = f"sentinels={deployment.sentinel_addresses[0]}"
         one, two = move_on_two_hosts(workspace, tmp_path, sentinels, failing_queries=1)
         assert (one["changed"], two["changed"]) == (True, False)

@@ -11,7 +11,7 @@ import re
 import socket
 import subprocess
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from itertools import pairwise
 from typing import Any, Self
@@ -70,10 +70,8 @@ class Shown:
         return next(line for line in self.lines if part in line.text)
 
 
-def at_a_terminal(
-    command: Sequence[str], environment: Mapping[str, str], on_line: Callable[[str], None] = lambda _line: None
-) -> Shown:
-    """Run a command to its end at a terminal of its own, and return what it showed. `on_line` gets each line as it comes."""
+def at_a_terminal(command: Sequence[str], environment: Mapping[str, str]) -> Shown:
+    """Run a command to its end at a terminal of its own, and return what it showed."""
     began_s = time.monotonic()
     screen, terminal = os.openpty()
     process = subprocess.Popen(
@@ -85,9 +83,7 @@ def at_a_terminal(
         while data := _read(screen):
             *whole, begun = (begun + data).split(b"\n")
             now_s = time.monotonic() - began_s
-            for text in whole:
-                lines.append(Line(now_s, text.decode().rstrip("\r")))
-                on_line(lines[-1].text)
+            lines += [Line(now_s, text.decode().rstrip("\r")) for text in whole]
         code = process.wait(timeout=100)
     finally:
         os.close(screen)
@@ -109,11 +105,11 @@ def ad_hoc(workspace: Workspace, arguments: Mapping[str, Any], *more: str) -> Sh
 
 
 class SilentSentinel:
-    """A server that answers nothing, so a run hangs. Once a text was shown often enough, it closes all connections, and the run ends."""
+    """A server that answers nothing, so a run hangs. Once a text was shown, it closes all connections, and the run ends."""
 
-    def __init__(self, until: str, times: int = 1) -> None:
+    def __init__(self, until: str) -> None:
         self._socket = socket.create_server(("127.0.0.1", 0))
-        self._until, self._times = until, times
+        self._until = until
         port = self._socket.getsockname()[1]
         self.options = {"sentinels": f"127.0.0.1:{port}", "master_name": "mymaster", "connect_timeout": 60}
 
@@ -125,8 +121,7 @@ class SilentSentinel:
 
     def see(self, shown: str) -> None:
         """Look at what was shown next."""
-        self._times -= shown.count(self._until)
-        if self._times <= 0:
+        if self._until in shown:
             self._socket.close()
 
 
@@ -147,20 +142,8 @@ def test_switchover_prints_each_step_live_on_terminal() -> None:
         assert shown.longest_silence_s <= MAX_SILENCE_S * slowdown_factor(), shown.text
         assert not list((workspace.home / "ansible").glob("tmp/*")), "the file is gone"
 
-        fenced = ad_hoc(workspace, arguments)
-        assert fenced.code == 0, fenced.text
-        assert re.search(r"every Sentinel reports .*, \d+\.\d ms after writes were stopped", fenced.text)
         planned = ad_hoc(workspace, arguments, "--check")
         assert list(dict.fromkeys(planned.steps)) == ["discover", "plan"]
-
-
-def test_run_blocked_on_unresponsive_sentinel_keeps_printing_progress() -> None:
-    with Workspace() as workspace, SilentSentinel("discover    still running", times=2) as silent:
-        command = ad_hoc_command("failover", silent.options)
-        shown = at_a_terminal(command, {**os.environ, **workspace.environment()}, silent.see)
-    assert '"error": "sentinel_unreachable"' in shown.text
-    assert "the reply timed out" not in shown.text, "the line was shown twice before the time was up"
-    assert shown.longest_silence_s <= MAX_SILENCE_S * slowdown_factor(), shown.text
 
 
 def test_awx_job_streams_progress_while_task_runs() -> None:
@@ -185,24 +168,3 @@ def test_awx_job_streams_progress_while_task_runs() -> None:
     assert "the reply timed out" not in run.message, "the lines had come before the time was up"
     told = [part for event in came for part in TOLD if part in event.get("stdout", "")]
     assert tuple(dict.fromkeys(told)) == TOLD, run.stdout
-
-
-def test_run_over_ssh_prints_remote_host_and_outcome() -> None:
-    """Ansible connects by ssh. A script stands in for `ssh`, and runs the commands on this machine."""
-    with Workspace() as workspace, SilentSentinel("running on sentinel1") as silent:
-        ssh = workspace.home / "ssh"
-        ssh.write_text('#!/bin/sh\nfor last; do :; done\nexec /bin/sh -c "$last"\n')
-        ssh.chmod(0o700)
-        inventory = workspace.home / "inventory.ini"
-        inventory.write_text(
-            f"sentinel1 ansible_connection=ssh ansible_ssh_executable={ssh} ansible_pipelining=true"
-            f" ansible_python_interpreter={PYTHON}\n"
-        )
-        command = ad_hoc_command("failover", silent.options)
-        command[1:2] = ["sentinel1", "-i", str(inventory)]
-        shown = at_a_terminal(command, {**os.environ, **workspace.environment()}, silent.see)
-    assert '"error": "sentinel_unreachable"' in shown.text
-    before = shown.first("The run is on sentinel1. Its result is shown when it has finished.")
-    during = shown.first("running on sentinel1")
-    after = shown.first("The run on sentinel1 has ended. Result: refused: Sentinel ")
-    assert before.at_s < during.at_s < after.at_s

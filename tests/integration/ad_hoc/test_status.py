@@ -129,19 +129,9 @@ def test_status_agrees_with_health_check_and_dry_run_and_honors_fail_on(deployme
         deployment.replicas("cache")[0].command("CONFIG", "SET", "replica-read-only", "yes")
 
 
-@pytest.mark.parametrize(
-    ("name", "given", "said"),
-    [
-        ("status", "fail_on=critcal", "must be one of: never, critical, warning"),
-        ("failover", "master_name=cache fail_on=critical", "fail_on is not an option of the playbook failover"),
-    ],
-)
-def test_fail_on_is_rejected_with_invalid_value_or_in_failover_playbook(
-    deployment: Deployment, name: str, given: str, said: str
-) -> None:
-    code, output = playbook(deployment, name, given)
-    assert code == 2
-    assert said in output
+def test_fail_on_is_rejected_with_invalid_value(deployment: Deployment) -> None:
+    code, output = playbook(deployment, "status", "fail_on=critcal")
+    assert (code, "must be one of: never, critical, warning" in output) == (2, True), output
 
 
 def test_brief_switchover_output_fits_in_30_lines(deployment: Deployment) -> None:

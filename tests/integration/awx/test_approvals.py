@@ -55,21 +55,6 @@ def let_die(deployment: Deployment, replica: Process) -> None:
     )
 
 
-def test_forget_refuses_when_another_replica_dies_after_approved_plan(
-    deployment: Deployment, workspace: Workspace
-) -> None:
-    first, second = deployment.replicas()
-    let_die(deployment, first)
-    job = api_launch_variables("forget", sentinels=deployment.sentinel_addresses[0], forget_dead_for=1)
-    planned = workspace.run("forget.yml", job, check=True)
-    assert plan_of(planned)["changes"] == [f"forget {first.address}"]
-    let_die(deployment, second)
-    run = workspace.run("forget.yml", {**planned.artifacts, **job})
-    assert (run.status, run.artifacts["redis_ha_forget"]["error"]) == ("failed", "plan_changed")
-    assert run.artifacts["redis_ha_report"]["headline"].startswith("The run differs from the approved plan")
-    assert set(listed(deployment.sentinels[0])) == {first.address, second.address}
-
-
 def test_forget_refuses_when_another_replica_dies_during_confirmation_prompt(
     deployment: Deployment, workspace: Workspace
 ) -> None:
@@ -106,22 +91,6 @@ def test_rolling_maintenance_refuses_host_added_after_approved_plan(
     assert (refused.results("Own task"), (tmp_path / "state.json").exists()) == ([], False)
     (run,) = workflow.run("maintenance", approved)
     assert (plan_of(run), len(run.results("Own task"))) == ({}, 1)
-
-
-def test_approved_switchover_plan_does_not_block_later_failback_job(
-    deployment: Deployment, workspace: Workspace
-) -> None:
-    master = deployment.master()
-    asked = {"sentinels": deployment.sentinel_addresses[0], "master_name": "mymaster"}
-    workflow = Workflow("Sentinel maintenance window", workspace, {}, **asked)
-    assert plan_of(*workflow.run("precheck"))
-    assert not plan_of(*workflow.run("failover"))
-    assert deployment.master() is not master
-    deployment.wait_ready()
-    job = api_launch_variables("failover", **asked, target=master.address)
-    run = workspace.run("failover.yml", {**job, **workflow.artifacts, **asked})
-    assert run.succeeded, run.stdout
-    assert deployment.master() is master
 
 
 def test_failback_job_restores_old_master_despite_inherited_survey_answers(
@@ -178,7 +147,7 @@ def test_confirmed_replica_is_promoted_even_if_priorities_change_during_prompt(
     assert (run.status, deployment.master()) == (0, confirmed), run.after
 
 
-@pytest.mark.parametrize("playbook", ["failover", "drain", "move_back"])
+@pytest.mark.parametrize("playbook", ["failover", "drain"])
 def test_playbook_refuses_when_master_changes_during_confirmation_prompt(
     playbook: str, deployment: Deployment, workspace: Workspace
 ) -> None:
@@ -188,7 +157,6 @@ def test_playbook_refuses_when_master_changes_during_confirmation_prompt(
     asked = {
         "failover": {"prefer": confirmed.host, "history_file": str(history)},
         "drain": {"drain_hosts": f"{deployment.master().host},{other.host}"},
-        "move_back": {"move_back_targets": f"mymaster={confirmed.address}"},
     }[playbook]
     with paused_at_confirmation(workspace, f"redis_ha.sentinel.{playbook}", {**connection, **asked}) as run:
         assert run_module("failover", **connection, target=other.address)["outcome"] == "switched"

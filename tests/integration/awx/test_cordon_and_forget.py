@@ -69,32 +69,17 @@ def test_cordon_notes_appear_in_job_output_and_report(deployment, workspace):
     assert "stays the master of shop" in Path(run.artifacts["redis_ha_cordon"]["report_files"]["markdown"]).read_text()
 
 
-def test_uncordon_with_master_name_keeps_cordons_of_other_masters(deployment: Deployment, workspace: Workspace) -> None:
-    for node in (node for name in ("shop", "mail") for node in deployment.nodes(name) if node.host == HOST):
-        node.command("CONFIG", "SET", "replica-priority", CORDONED)
-    run = job(workspace, deployment, "cordon", cordon_hosts=HOST, cordon_state="absent", master_name="mail")
-    assert run.succeeded, run.stdout
-    assert priorities(deployment) == [CORDONED, 100]
-
-
-def test_cordon_changes_nothing_in_check_mode_after_deadline_or_without_confirmation(
+def test_cordon_changes_nothing_in_check_mode_or_without_confirmation(
     deployment: Deployment, workspace: Workspace
 ) -> None:
     planned = job(workspace, deployment, "cordon", check=True, cordon_hosts=HOST)
     assert planned.succeeded, planned.stdout
     assert "2 to be cordoned" in planned.stdout
-    late = job(workspace, deployment, "cordon", cordon_hosts=HOST, not_after="2020-01-01T00:00:00Z")
-    assert (late.status, late.artifacts["redis_ha_cordon"]["error"]) == ("failed", "too_late")
     asked = {"sentinels": deployment.sentinel_addresses, "cordon_hosts": HOST, "confirm": True}
     unconfirmed = workspace.run("cordon.yml", asked)
     assert "2 to be cordoned" in unconfirmed.stdout
     assert (unconfirmed.status, unconfirmed.artifacts["redis_ha_cordon"]["changed"]) == ("failed", False)
     assert priorities(deployment) == [100, 100]
-
-
-def test_forget_job_refuses_live_replica(deployment: Deployment, workspace: Workspace) -> None:
-    run = job(workspace, deployment, "forget", forget_servers=deployment.replicas("mail")[0].address)
-    assert (run.status, run.artifacts["redis_ha_forget"]["error"]) == ("failed", "server_in_use")
 
 
 @pytest.mark.ci

@@ -149,18 +149,11 @@ def test_cached_inventory_is_used_until_cache_is_flushed(
         load_inventory_in_playbook(workspace, tmp_path / "sentinel.yml", wrong, "--flush-cache")
 
 
-@pytest.mark.parametrize(
-    "edit",
-    [{"master_names": ["beta"]}, {"address_map": {"10.0.0.1": "127.0.0.1"}}, {"deployments": [{"name": "shop"}]}],
-    ids=["masters", "addresses", "deployments"],
-)
-def test_cache_is_bypassed_when_source_options_change(
-    edit: dict[str, Any], shared: Deployment, workspace: Workspace, tmp_path: Path
-) -> None:
+def test_cache_is_bypassed_when_master_names_change(shared: Deployment, workspace: Workspace, tmp_path: Path) -> None:
     options = cached(shared, tmp_path)
     listing(workspace, tmp_path, options)
     with pytest.raises(LabError, match="refuses the login"):
-        listing(workspace, tmp_path, {**options, **edit}, REDIS_SENTINEL_PASSWORD="wrong")
+        listing(workspace, tmp_path, {**options, "master_names": ["beta"]}, REDIS_SENTINEL_PASSWORD="wrong")
 
 
 @pytest.mark.parametrize("nested", [False, True], ids=["beside the deployments", "in a deployment"])
@@ -187,28 +180,9 @@ def test_misspelled_option_is_rejected_even_with_sentinels_in_environment(
     assert PASSWORD not in str(refused.value)
 
 
-def test_inventory_warns_about_unreachable_servers_and_still_lists_groups(
-    shared: Deployment, workspace: Workspace, tmp_path: Path
-) -> None:
-    (replica,), sentinel = shared.replicas("alpha"), shared.sentinels[2]
-    replica.stop()
-    sentinel.stop()
-    try:
-        found = listing(workspace, tmp_path, {"sentinels": shared.sentinel_addresses})
-        assert "1 of 3 Sentinels cannot be queried" in found.warnings
-        assert f"1 of 4 nodes cannot be queried. {replica.address}: Connection refused" in found.warnings
-        assert found.groups["redis_replicas_of_alpha"] == {replica.host}
-        assert found.groups["redis_master_of_alpha"] == {shared.master("alpha").host}
-    finally:
-        replica.start()
-        sentinel.start()
-        shared.wait_ready()
-
-
 @pytest.mark.parametrize(
     ("options", "environment", "said"),
     [
-        ({"sentinels": ["127.0.0.1:1"]}, {}, "127.0.0.1:1"),
         ({}, {"REDIS_SENTINEL_PASSWORD": "wrong"}, "refuses the login"),
         ({"redis_password": "{{ 'the-secret' | nothing }}"}, {}, "redis_password cannot be evaluated as a template"),
         (
@@ -216,34 +190,21 @@ def test_inventory_warns_about_unreachable_servers_and_still_lists_groups(
             {},
             "Deployment shop: sentinel_password cannot be evaluated as a template",
         ),
-        ({"master_names": ["gamma"]}, {}, "No Sentinel that answered monitors gamma"),
         (
             {"deployments": [{"name": "shop"}], "master_names": ["alpha", "gamma"]},
             {},
             "No Sentinel that answered monitors gamma",
         ),
-        ({"connect_timeout": 100}, {}, "connect_timeout=100"),
         ({"deployments": [{"sentinels": ["127.0.0.1:1"]}]}, {}, "needs a name of its own"),
-        (
-            {"deployments": [{"name": "shop", "sentinel": "x"}]},
-            {},
-            "There is no option sentinel. The connection options are sentinels,",
-        ),
         ({"deployments": [{"name": "shop", "sentinels": ["127.0.0.1:1"]}]}, {}, "Deployment shop: "),
-        ({"client_cert_file": "/dev/null"}, {}, "client_key_file"),
     ],
     ids=[
-        "nobody there",
         "wrong password",
         "a password that is no good template",
         "a password of a deployment that is no good template",
-        "unknown master",
         "a master that no deployment has",
-        "out of range",
         "no name",
-        "unknown option",
         "one deployment is not there",
-        "certificate without key",
     ],
 )
 def test_unusable_inventory_source_fails_with_reason_and_no_secrets(

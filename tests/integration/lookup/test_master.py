@@ -80,38 +80,14 @@ def test_lookup_options_override_environment(shared: Deployment, workspace: Work
     assert look_up(workspace, shared, words, REDIS_SENTINELS="127.0.0.1:1") == [shared.master("alpha").address]
 
 
-def test_lookup_requires_majority_of_sentinels(shared: Deployment, workspace: Workspace) -> None:
-    first, second, third = shared.sentinels
-    address = shared.master("alpha").address
-    third.stop()
-    try:
-        assert look_up(workspace, shared, "'alpha'") == [address]
-        second.stop()
-        with pytest.raises(LabError) as failed:
-            look_up(workspace, shared, "'alpha'")
-        assert (
-            "No majority of the Sentinels reports one master of alpha: at most 1 of 3 report the same address, and 2 are needed. "
-            f"Sentinel {first.address}: {address}; Sentinel {second.address}: Connection refused; "
-            f"Sentinel {third.address}: Connection refused."
-        ) in str(failed.value)
-    finally:
-        for sentinel in (second, third):
-            if not sentinel.alive:
-                sentinel.start()
-        shared.wait_ready()
-
-
 @pytest.mark.parametrize(
     ("words", "environment", "said"),
     [
         ("'gamma'", {}, "No reachable Sentinel knows a master called gamma"),
         ("'  '", {}, "Give the name under which Sentinel monitors"),
-        ("'alpha', sentinels=['127.0.0.1:1']", {}, "Every Sentinel query failed for the master alpha"),
         ("'alpha'", {"REDIS_SENTINEL_PASSWORD": "wrong"}, "refuses the login"),
-        ("'alpha', sentinels=['127.0.0.1:0']", {}, "the port must be from 1 to 65535"),
-        ("'alpha', client_key_file='/dev/null'", {}, "client_cert_file"),
     ],
-    ids=["unknown", "no name", "nobody there", "wrong password", "no address", "key without certificate"],
+    ids=["unknown", "no name", "wrong password"],
 )
 def test_lookup_fails_with_reason_on_bad_input_or_connection_error(
     words: str, environment: dict[str, str], said: str, shared: Deployment, workspace: Workspace

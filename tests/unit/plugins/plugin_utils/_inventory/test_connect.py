@@ -66,10 +66,12 @@ def test_unknown_connection_option_is_refused_with_list_of_valid_options() -> No
     [
         ({"connect_timeout": "soon"}, "connect_timeout"),
         ({"client_cert_file": "/cert.pem"}, "client_key_file"),
+        ({"client_key_file": "/key.pem"}, "client_cert_file"),
         ({"connect_timeout": 1000}, "connect_timeout=1000"),
         ({"sentinels": ["a:b:c"]}, "sentinels='a:b:c': "),
+        ({"sentinels": ["a:0"]}, "the port must be from 1 to 65535"),
     ],
-    ids=["type", "without its key", "range", "address"],
+    ids=["type", "without its key", "without its certificate", "range", "address", "port"],
 )
 def test_invalid_connection_option_is_named_in_error(values: dict[str, Any], said: str) -> None:
     assert said in refusal(**values)

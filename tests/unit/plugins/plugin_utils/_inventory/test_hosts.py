@@ -11,6 +11,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.inventory.sentinel import _digest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import ConnectionOptions
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView, Snapshot
@@ -196,6 +197,18 @@ def test_unreachable_nodes_stay_in_inventory_with_single_warning() -> None:
         None,
     )
     assert warnings({NAME: shown}) == [f"2 of 3 nodes cannot be queried. {R}: Connection refused."]
+
+
+def test_unreachable_sentinel_is_warned_of_and_leaves_the_master_in_its_group() -> None:
+    shown = healthy(sentinels=[*views()[:2], SentinelView(L2, error="Connection refused", error_code="unreachable")])
+    assert ["1 of 3 Sentinels cannot be queried" in it for it in warnings({NAME: shown})] == [True]
+    assert f"redis_master_of_{NAME}" in hosts(rows({NAME: shown}))[OM.host].groups
+
+
+def test_cache_key_changes_with_the_addresses_and_the_deployments() -> None:
+    given = {"sentinels": ["a"], "address_map": None}
+    sources = [{"": given}, {"": {**given, "address_map": {"a": "b"}}}, {"shop": given}]
+    assert len({_digest(source, []) for source in sources}) == len(sources)
 
 
 def test_healthy_deployment_produces_no_warning() -> None:
