@@ -34,7 +34,7 @@ ESSENTIALS = (
     "tests/integration/roles/test_precheck.py::test_precheck_passes_healthy_deployment_and_exports_expected_master",
     "tests/integration/roles/test_failover.py::test_playbook_switches_master_with_concise_output",
     "tests/integration/roles/test_failover.py::test_failed_precheck_prevents_switchover_and_appears_in_report",
-    "tests/integration/roles/test_own_play.py::test_hooks_run_once_and_share_registered_variables_with_all_hosts",
+    "tests/integration/releases/test_plays_of_releases.py::test_user_play_ends_as_documented[hooks]",
     "tests/integration/roles/test_postcheck.py::test_marker_key_reaches_every_replica_and_has_ttl",
 )
 """What must also work with the older ansible-core of distributions."""

@@ -75,6 +75,20 @@ def test_only_current_replica_stays_master_although_it_is_listed_twice(site):
     wait_for(lambda: followed_host(site, site.a) == site.b.address, "Sentinel to demote the old master")
 
 
+def test_recovery_is_not_green_if_the_second_row_stays_and_its_remedy_keeps_the_master(site):
+    announce_second_address(site, site.b)
+    kill_master_without_quorum(site, site.a, lagging=site.c)
+    site.command(site.c, SENTINEL, "ACL", "SETUSER", "default", "-sentinel|reset")
+    result = recover_at_once(site, site.c)
+    assert (result["outcome"], result["error"]) == ("incomplete", "recovery_unfinished"), result
+    assert f"Sentinel {site.c.address}:{SENTINEL} refused a reset" in result["msg"]
+    assert "Send it SENTINEL RESET mymaster at once" in result["msg"]
+    site.command(site.c, SENTINEL, "ACL", "SETUSER", "default", "+@all")
+    site.command(site.c, SENTINEL, "SENTINEL", "RESET", "mymaster")
+    assert not recover_at_once(site, site.c).get("failed")
+    assert_stays_master(site, site.b)
+
+
 # ---- another host's loopback is not ours
 
 
@@ -126,11 +140,6 @@ def test_switchover_from_another_host_needs_a_map_and_its_failback_sends_the_rea
     assert refused["remedy"].endswith(f"map its own to {node_of(site.a)} in address_map instead.")
 
     run = partial(run_on, site, site.b, address_map={f"{LOOPBACK}:{NODE}": node_of(site.a)})
-    for sentinels in (site.sentinel_addresses, site.sentinel_addresses[::-1]):
-        findings = run("status_info", sentinels=sentinels)["masters"]["mymaster"]["findings"]
-        (found,) = (it for it in findings if LOOPBACK in it["detail"])
-        assert (found["status"], site.sentinel_addresses[0] in found["detail"]) == ("warning", True)
-    assert f"put {site.a.address} {NODE} into the `sentinel monitor` line" in found["remedy"]
 
     site.command(site.a, NODE, "SET", "last", "write")
     # Until its next INFO of the new master, the Sentinel usually lists the old one only as loopback.
@@ -144,6 +153,25 @@ def test_switchover_from_another_host_needs_a_map_and_its_failback_sends_the_rea
     assert (back["outcome"], back["lossless"]) == ("switched", True), back
     assert_all_follow(site, site.a, [site.b, site.c])
     assert_stays_master(site, site.a)
+
+
+def test_status_warns_of_the_sentinel_in_any_order_until_its_remedy_is_followed(site):
+    monitor_loopback(site)
+
+    def findings(sentinels):
+        row = run_on(site, site.a, "status_info", sentinels=sentinels)["masters"]["mymaster"]
+        return [it for it in row["findings"] if LOOPBACK in it["detail"]]
+
+    for sentinels in (site.sentinel_addresses, site.sentinel_addresses[::-1]):
+        (found,) = findings(sentinels)
+        assert (found["status"], site.sentinel_addresses[0] in found["detail"]) == ("warning", True)
+    assert f"put {site.a.address} {NODE} into the `sentinel monitor` line" in found["remedy"]
+    site.a.run(
+        f"systemctl stop redis-sentinel; sed -i -e '/^sentinel monitor/s/{LOOPBACK}/{site.a.address}/'"
+        " -e '/^sentinel known-replica/d' /etc/redis/sentinel.conf; systemctl start redis-sentinel"
+    )
+    site.wait_until_healthy()
+    assert findings(site.sentinel_addresses) == []
 
 
 @pytest.mark.timeout(400)

@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.drill import PARTS as DRILL_PARTS
 
+from lab.hosts.layouts import OWN_UNITS
 from lab.hosts.site import Site
 from lab.runners.manual_pages import documented_command
 from lab.runners.playbooks import PlaybookRun
@@ -64,3 +65,31 @@ def test_drill_times_each_sentinel_failover_phase_and_fails_back(workspace):
     assert [label for label, *_figures in rows[:3]] == [text for _part, text in DRILL_PARTS[:3]]
     assert [planned for _label, _automatic, planned in rows[:3]] == ["none is needed"] * 3
     assert all(planned.endswith(" ms") for _label, _automatic, planned in rows[3:]), rows
+
+
+def test_drill_names_the_masters_own_unit_and_the_printed_values_work(workspace):
+    config = [f"sentinel down-after-milliseconds mymaster {DOWN_AFTER_MS}"]
+    with Site(workspace, OWN_UNITS, sentinel_config=config) as site:
+        command = documented_command("ansible-playbook redis_ha.sentinel.drill")
+
+        failed = site.run_typed(f"{command} -e drill_stop_timeout=2")
+        (warning,) = plan_warnings(failed)
+        assert "On redis-a, the unit redis-server is not running. The master runs in the unit store" in warning
+        values = warning.partition("so set: ")[2]
+        assert failed.artifacts["redis_ha_drill"]["error"] == "master_not_stopped"
+        assert failed.message.endswith(values)
+        assert "may still be stopped" not in failed.message
+
+        site.a.run("echo 'port 6390' >>/etc/redis/redis.conf; systemctl start redis-server")
+        refused = site.run_typed(command)
+        assert refused.message.startswith("The drill would disrupt the wrong server."), refused.stdout
+        assert not refused.artifacts["redis_ha_drill"]["changed"]
+        (warning,) = plan_warnings(refused)
+        assert "the unit redis-server runs another server than the master" in warning
+        assert warning.endswith(values)
+        assert values in refused.stdout, "the screen shows them ready to paste"
+
+        run = site.run_typed(f"{command} {values} -e postcheck_poll_interval=0.5")
+        assert run.succeeded, run.stdout
+        assert not plan_warnings(run)
+        assert (run.artifacts["redis_ha_drill"]["proven"], site.master()) == (True, site.a)

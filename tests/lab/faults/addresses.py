@@ -70,13 +70,13 @@ def hurry_sentinel(site: Site, host: Host) -> None:
     )
 
 
-def monitor_loopback(site: Site, *, announces: bool = True) -> None:
-    """Let the Sentinel of `a` monitor the master as 127.0.0.1. Unless it `announces` its address, its peers hear that one, too."""
+def monitor_loopback(site: Site) -> None:
+    """Let the Sentinel of `a` monitor the master as 127.0.0.1. It announces its real address to its peers."""
     site.a.run(
         "systemctl stop redis-sentinel; cd /etc/redis; "
         f"sed -i 's/^sentinel monitor {NAME} [^ ]*/sentinel monitor {NAME} {LOOPBACK}/' sentinel.conf; "
-        + f"echo 'sentinel announce-ip {site.a.address}' >>sentinel.conf; " * announces
-        + "systemctl start redis-sentinel"
+        f"echo 'sentinel announce-ip {site.a.address}' >>sentinel.conf; "
+        "systemctl start redis-sentinel"
     )
     wait_for(lambda: listed_hosts(site, site.a) == {site.b.address, site.c.address}, "the Sentinel's first answers")
 
