@@ -6,11 +6,11 @@
 Pure. This module is private to the collection redis_ha.sentinel.
 """
 
-from typing import Collection, List, NamedTuple, Optional, Sequence
+from typing import Collection, Iterator, List, NamedTuple, Optional, Sequence
 
 from .._model.no_log import is_masked
 from .._model.settings_table import DEFAULTS
-from .directives import DISABLED, HASH, RULES, USER, Line, Values, fingerprint, values_of
+from .directives import DISABLED, END_OF_INCLUDE, HASH, RULES, USER, Line, Values, fingerprint, values_of
 
 PENDING, UNSAVED, UNKNOWN, OVERRIDDEN = "pending", "unsaved", "unknown", "overridden"
 OTHER_LINES = "lines that the node does not report"
@@ -85,13 +85,31 @@ def saved_values(lines: Sequence[Line], node: Node, salt: str) -> Values:
         # On a line that lacks the user's name, a password takes its place.
         return name in reported and not (name == "user" and "".join(words).startswith((">", "<", "#", "!")))
 
-    found = values_of([default, *(it for it in lines if is_reported(*it))], salt, has_all_channels)
+    found = values_of([default, *(it for it in _as_read(lines, node) if is_reported(*it))], salt, has_all_channels)
     others = sorted(
         repr(it).replace(DISABLED, "") for it in lines if not (is_reported(*it) or it[0] in ("replicaof", "include"))
     )
     found.update({OTHER_LINES: fingerprint(salt, "".join(others))} if others else {})
     defaults = {name: value for name, value in {**DEFAULTS, **node.defaults}.items() if name in node.values}
     return {**defaults, **found}
+
+
+def _as_read(lines: Sequence[Line], node: Node) -> Iterator[Line]:
+    """Yield the lines, with an empty ``save`` before each one that replaces the earlier ones instead of adding to them.
+
+    On Redis 6.2 that is the first of each file. From 7.0 on, it is each one after the end of an include.
+    """
+    is_7_0, is_6_2 = (it in node.values for it in ("shutdown-timeout", "acl-pubsub-default"))
+    has_saved, is_after_include = [False], False
+    for line in lines:
+        if line[0] == "include":
+            is_after_include = line == END_OF_INCLUDE
+            has_saved = has_saved[:-1] if is_after_include else [*has_saved, False]
+        elif line[0] == "save":
+            if is_after_include if is_7_0 else is_6_2 and not has_saved[-1]:
+                yield "save", []
+            has_saved[-1] = True
+        yield line
 
 
 def state_of(lines: Sequence[Line], options: Collection[str], node: Node, salt: str) -> State:
@@ -146,14 +164,21 @@ def compare(
     # A node lowers maxclients to what the system allows.
     wanted, runs = (it.get("maxclients", "") for it in (saved, node.values))
     lowered = "maxclients" if runs == node.most_clients and wanted.isdecimal() and int(wanted) > int(runs) else ""
+    named = {name for name, _words in lines}
+    ignored = set(_OF_THE_UNIT)
+    has_default = "aclfile" in named or any(name == "user" and it[:1] == ["default"] for name, it in lines)
+    if "requirepass" in options and not has_default:
+        # The command line gives that user its password.
+        ignored.add(f"{USER}default")
     found = []
-    for name in sorted({*saved, *node.values, *(known.settings or ()), *(known.users or ())}):
+    for name in sorted({*saved, *node.values, *(known.settings or ()), *(known.users or ())} - ignored):
         before, after = known.of(name), now.of(name) or {}
         is_edited = None if before is None else any(before.get(it) != after.get(it) for it in (name, f"--{name}"))
         is_same = False if name in not_default else None if name == lowered else agrees(name, saved, node.values)
-        if name.partition(" ")[0] in options or name in _OF_THE_UNIT:
-            is_news = is_edited or (is_edited is None and is_same is False and name not in _OF_THE_UNIT)
-            kind = OVERRIDDEN if is_news and not is_same and name in saved else ""
+        directive = name.partition(" ")[0]
+        if directive in options:
+            is_news = is_edited or (is_edited is None and is_same is False)
+            kind = OVERRIDDEN if is_news and not is_same and directive in named else ""
         else:
             kind = "" if is_same or name.startswith("--") else _kind(name, is_edited, is_same, saved, node, known)
         found += [Difference(name, kind, *_shown(name, node.values.get(name), saved.get(name)))] if kind else []

@@ -9,7 +9,7 @@ This module is private to the collection redis_ha.sentinel.
 import os
 from typing import Callable, List, Mapping, NamedTuple, Optional, Sequence
 
-from .directives import Line, parse
+from .directives import END_OF_INCLUDE, Line, parse
 from .machine import Machine
 
 _MAX_DEPTH = 8
@@ -64,6 +64,7 @@ def read_files(machine: Machine, file: str, locate: Callable[[str], str], folder
                 found.paths.extend(machine.find(os.path.dirname(pattern)) if is_pattern else [])
                 for it in machine.find(pattern) if is_pattern else [pattern]:
                     read(it, depth + 1)
+                found.lines.append(END_OF_INCLUDE)
 
     read(file, 0)
     users = last_value(found.lines, "aclfile")

@@ -21,6 +21,8 @@ Values = Dict[str, str]
 USER, RULES, HASH = "user ", "rules of user ", "#"
 DISABLED = "# ??? "
 """A rewrite puts this before a line that the server ignores. The name of such a directive keeps it."""
+END_OF_INCLUDE: Line = ("include", ["\n"])
+"""Stands after the lines of an included file."""
 _WORD = re.compile(rb""" "((?:\\.|[^"\\])*)" | '((?:\\'|[^'])*)' | (\S+) """, re.X)
 _ESCAPES = {b"n": b"\n", b"r": b"\r", b"t": b"\t", b"b": b"\b", b"a": b"\a"}
 _UNITS = {"b": 1, "k": 10**3, "kb": 2**10, "m": 10**6, "mb": 2**20, "g": 10**9, "gb": 2**30}

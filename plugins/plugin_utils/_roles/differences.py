@@ -18,6 +18,8 @@ from .pending_edits import Answer, Comparison, Difference
 
 HOW_TO_SAVE_A_USER = "A user's line from ACL LIST must replace its old line, and belongs in the aclfile if there is one"
 """A node does not start with two lines for one user, or with users in both files."""
+_PROVISO = ", except for what a command line sets"
+"""Only a unit or a container shows a node's command line."""
 _MOST_NAMED = 20
 _KINDS = {UNSAVED: " (unsaved)", UNKNOWN: " (pending or unsaved)"}
 _SIZES = re.compile(r"maxmemory(-clients)?|.*-(size|limit|len|bytes)( \w+)?")
@@ -57,7 +59,7 @@ def _of_host(comparisons: Sequence[Comparison]) -> Iterator[str]:
     found = [it for comparison in comparisons for it in comparison.differences]
     if changed := [it for it in found if it.kind != OVERRIDDEN]:
         is_sure = all(it.has_command_line for it in comparisons if it.differences and not it.is_sentinel)
-        proviso = "" if is_sure else ", except for what a command line sets"
+        proviso = "" if is_sure else _PROVISO
         unsaved = [it for it in changed if it.kind in _KINDS]
         advice = f". To keep an unsaved value, first put it into redis.conf{_of_users(unsaved)}" if unsaved else ""
         yield f"a restart will change {_listed(changed)}{proviso}{advice}"
@@ -92,4 +94,5 @@ def only_in_memory(file: str, comparison: Comparison) -> Iterator[str]:
         remedy = f"To keep the running values, put them into that file{_of_users(dropped)}"
         if (is_in_aclfile or comparison.may_rewrite) and all(it.kind != PENDING for it in found):
             remedy = f"{remedy}. If nobody has edited the file, {command} on the node saves them"
-        yield f"the node differs from {place}, so a restart will change {_listed(dropped)}. {remedy}."
+        proviso = "" if is_in_aclfile or comparison.has_command_line else _PROVISO
+        yield f"the node differs from {place}, so a restart will change {_listed(dropped)}{proviso}. {remedy}."

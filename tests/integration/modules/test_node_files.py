@@ -118,6 +118,17 @@ def test_rewrite_changes_no_setting_under_any_name_that_the_server_knows(spec):
 
 
 @EVERY_SERVER
+def test_save_lines_around_an_include_are_read_as_the_server_reads_them(spec, tmp_path):
+    included = tmp_path / "more.conf"
+    included.write_text("save 800 2\nsave 700 3\n")
+    with Deployment(spec, replicas=0, sentinels=0) as deployment:
+        for text in (f"save 900 1\ninclude {included}\n", "save 300 10\nsave 60 10000\n"):
+            node = started(deployment, text)
+            node.command("CONFIG", "SET", "timeout", "0")
+            assert NodeFiles(node).kinds() == {}
+
+
+@EVERY_SERVER
 def test_defaults_are_those_of_every_server(spec):
     with Deployment(spec, replicas=0, sentinels=0) as deployment:
         (node,) = deployment.nodes()

@@ -20,7 +20,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.comparison
     sentinel_edits,
     state_of,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.directives import parse, values_of
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.directives import END_OF_INCLUDE, parse, values_of
 
 STOCK = """maxmemory 0;maxmemory-policy noeviction;timeout 0;hz 10;save 3600 1;requirepass "";loglevel notice;daemonize no
 notify-keyspace-events "";hash-max-listpack-entries 128;replica-priority 100;min-replicas-to-write 0;maxclients 10000
@@ -145,6 +145,31 @@ def test_command_line_overrides_the_file_and_only_an_edit_of_that_line_is_named(
     assert kinds("hz 10", "hz 15", "hz 20", options=["hz"]) == {"hz": "overridden"}
     with_option = state_of(lines("hz 10"), ["hz"], node("hz 20"), "note")
     assert [it.kind for it in compare(lines("hz 10"), (), node("hz 20"), with_option)] in (["pending"], ["unknown"])
+
+
+def test_command_line_makes_no_difference_where_the_file_says_nothing_or_a_package_always_overrides_it():
+    assert kinds(None, "", "maxmemory 5", options=["maxmemory"]) == {}
+    assert kinds("daemonize no", "daemonize yes", "", options=["daemonize"]) == {}
+
+
+def test_password_on_the_command_line_is_that_of_the_user_default_unless_the_file_has_that_user():
+    assert (kinds("", "", WITH_SECRET, options=["requirepass"]), kinds(None, "", WITH_SECRET, ["requirepass"])) == (
+        {},
+        {},
+    )
+    typed = "user default on >other ~* &* +@all"
+    assert kinds(typed, typed, WITH_SECRET, options=["requirepass"]) == {"user default": "unsaved"}
+
+
+@pytest.mark.parametrize(
+    ("reported", "saved"),
+    [("", "9 1 8 2 7 3 6 4"), ("acl-pubsub-default", "8 2 7 3 6 4"), ("shutdown-timeout", "6 4")],
+    ids=["6.0", "6.2", "7.0"],
+)
+def test_lines_of_save_around_an_include_add_up_as_in_the_version_of_the_node(reported, saved):
+    running = node()._replace(values={"save": "", reported: ""})
+    read = [*lines("save 9 1;include more.conf;save 8 2"), END_OF_INCLUDE, *lines("save 7 3;save 6 4")]
+    assert saved_values(read, running, "salt")["save"] == saved
 
 
 def test_maxclients_that_the_system_has_lowered_is_no_unsaved_value():

@@ -172,6 +172,12 @@ def test_own_play_advises_no_command_that_erases_an_edit_or_keeps_the_node_from_
     assert [it for it in ("CONFIG REWRITE", "ACL SAVE") if it in said] == [command] * bool(command)
 
 
+@pytest.mark.parametrize("is_seen", [True, False])
+def test_own_play_allows_for_a_command_line_that_it_has_not_seen(is_seen):
+    found = parse(Answer, differing("redis-2", LIMIT, has_command_line=is_seen)).comparisons[NODE]
+    assert ["except for what a command line sets" in it for it in only_in_memory("/a", found)] == [not is_seen]
+
+
 @pytest.mark.parametrize(
     ("error", "kinds", "is_edit"),
     [
