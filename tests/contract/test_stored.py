@@ -39,11 +39,12 @@ STORED: dict[str, tuple[Reader, dict[str, Any], int]] = {
 def test_history_of_earlier_release_is_readable_and_new_records_keep_all_keys(release: str) -> None:
     history = read_recorded_file(release, "history.jsonl")
     moved = json.loads(history.splitlines()[0])
-    _header, refused, unchanged, switched = (line.split() for line in table(history))
+    header, refused, unchanged, switched = (line.split() for line in table(history))
     assert (refused[2], unchanged[2]) == ("refused", "unchanged")
     where = [moved[key] for key in ("ended_at", "master_name", "outcome", "old_master", "new_master")]
     role = [moved["role"]] if "role" in moved else []
-    assert switched == [*where, f"{moved['write_gap_ms']:g}", "ms", "yes", "ann", *role]
+    assert switched == [*where, f"{moved['write_gap_ms']:g}", "ms", "yes", "ann", *role, "-"]
+    assert (header[-1], refused[-1]) == ("ERROR", json.loads(history.splitlines()[-1])["error"])
     assert record(Move("mymaster", "refused"), Author("failover"), {}, "now").keys() >= moved.keys()
 
 

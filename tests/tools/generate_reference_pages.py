@@ -17,7 +17,7 @@ from tools.reference.homes import PLUGINS_PAGE, has_own_page, page_of, playbooks
 from tools.reference.markdown import SHARED_PAGES, TOP, blocks, page, table
 from tools.reference.plugin_pages import plugin_text, plugins_page, shared_by_modules, shared_options_page
 from tools.reference.role_pages import main_playbook, playbook_text, role_readme, role_text, variables_page
-from tools.reference.sources import ROOT, entry_points, playbook, plugins
+from tools.reference.sources import ROOT, entry_points, plugins
 
 
 def _error_row(key: str, row: Row) -> tuple[str, str, str]:
@@ -65,13 +65,11 @@ def checks_page() -> str:
 
 
 def index_page() -> str:
-    playbooks = ((TOP.link("playbook", it), playbook(it).paragraphs[0].rstrip(".")) for it in sorted(catalog.PLAYBOOKS))
     roles = ((TOP.link("role", it), entry_points(it)["main"]["short_description"]) for it in sorted(catalog.ROLES))
     rows = [(TOP.link(it.kind, it.name), it.kind, it.doc["short_description"]) for it in plugins()]
     return page(
         "README.md.in",
         "the short descriptions in the source",
-        playbooks=table(("Playbook", "Purpose"), playbooks),
         roles=table(("Role", "Purpose"), roles),
         modules=table(("Module", "Purpose"), ((link, text) for link, kind, text in rows if kind == "module")),
         plugins=table(("Plugin", "Type", "Purpose"), (row for row in rows if row[1] != "module")),

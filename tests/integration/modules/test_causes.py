@@ -259,4 +259,5 @@ def test_master_that_runs_a_long_script_is_refused_with_advice_on_that_script(se
             assert ("firewall" in told, "If it is dead" in told) == (False, False), told
             master.command("SCRIPT", "KILL")
         deployment.wait_ready()
-        assert module("failover", deployment)["outcome"] == "switched"
+        moved = module("failover", deployment)
+        assert moved["outcome"] == "switched", moved["msg"]
