@@ -258,6 +258,8 @@ def test_master_that_runs_a_long_script_is_refused_with_advice_on_that_script(se
             assert told.count("It is running a long script") >= 2, told
             assert ("firewall" in told, "If it is dead" in told) == (False, False), told
             master.command("SCRIPT", "KILL")
+            # Redis 8.12 answers before the script has ended.
+            assert client.recv(100).startswith(b"-")
         deployment.wait_ready()
         moved = module("failover", deployment)
         assert moved["outcome"] == "switched", moved["msg"]
