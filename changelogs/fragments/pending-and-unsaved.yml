@@ -3,15 +3,20 @@ breaking_changes:
   - >-
     rolling - a run stops at the first host whose restart has harmfully dropped a value that was set with ``CONFIG SET``
     and never saved, or an address of ``bind`` that clients use. Put the value into redis.conf, or add
-    ``takeover_settings`` to ``waivers``. If such a restart leaves a replica unable to take over, the run now stops even
-    if another replica could.
+    ``takeover_settings`` to ``waivers``. If a restart that may have dropped such a value leaves a replica unable to take
+    over, the run now stops even if another replica could. If that was your edit, waive ``fit_replicas``.
+  - >-
+    rolling - the run fails if a switchover has erased an edit of ``sentinel.conf``, and it may not send ``SENTINEL SET``.
+    Give the collection's user on the Sentinels ``+sentinel|set``, or send the printed command and resume.
+  - >-
+    rolling - without ``python3`` on a host's ``PATH``, a resumed run does not see a new edit of redis.conf, and leaves the
+    copy of a killed run for you to merge. The connection ``paramiko`` cannot keep the files; use ``ssh``.
   - >-
     rolling - the waiver ``takeover_users`` no longer covers a user who is logged in, and whose login was never saved.
     Put that user into the files.
   - >-
     failover, drain, move_back - in your own play, a redis.conf that ``chmod`` has touched since its node started counts as
-    possibly edited, unless an earlier run has left its note. The run then names the unsaved values instead of saving
-    them. Put them into the file.
+    possibly edited. The run then names the unsaved values instead of saving them. Put them into the file.
 minor_changes:
   - >-
     rolling - the plan shows what each restart will change, and whether that is a pending edit or an unsaved value. A real

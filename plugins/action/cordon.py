@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible.module_utils.parsing.convert_bool import boolean
+
 from ..plugin_utils._action.installed import PlainAction
 from ..plugin_utils._action.own_files import OwnFiles
 
@@ -19,5 +21,6 @@ class ActionModule(PlainAction):
         if not (task_vars and (files := OwnFiles(self, task_vars)).is_in_own_play()):
             return super().run_module(name, task_vars)
         nodes = self.run_in_check_mode(name, task_vars).get("nodes") or ()
-        with files.around([it["address"] for it in nodes if it["changed"]]):
+        rewrites = boolean(self._task.args.get("rewrite_config", True), strict=False)
+        with files.around([it["address"] for it in nodes if it["changed"] and rewrites]):
             return super().run_module(name, task_vars)

@@ -17,7 +17,7 @@ OTHER_LINES = "lines that the node does not report"
 """One name for all such lines, because the first word of a bad line may be a password."""
 _NOT_REPORTED = ("user", "loadmodule", "rename-command")
 _OF_THE_UNIT = ("daemonize", "supervised")
-"""Packages override these on the command line, and nobody can set them at run time."""
+"""Packages override these on a command line that we may not see, and nobody can set them at run time."""
 
 
 class Difference(NamedTuple):
@@ -165,7 +165,7 @@ def compare(
     wanted, runs = (it.get("maxclients", "") for it in (saved, node.values))
     lowered = "maxclients" if runs == node.most_clients and wanted.isdecimal() and int(wanted) > int(runs) else ""
     named = {name for name, _words in lines}
-    ignored = set(_OF_THE_UNIT)
+    ignored = set(_OF_THE_UNIT).intersection(options)
     has_default = "aclfile" in named or any(name == "user" and it[:1] == ["default"] for name, it in lines)
     if "requirepass" in options and not has_default:
         # The command line gives that user its password.
@@ -179,6 +179,8 @@ def compare(
         if directive in options:
             is_news = is_edited or (is_edited is None and is_same is False)
             kind = OVERRIDDEN if is_news and not is_same and directive in named else ""
+        elif name in _OF_THE_UNIT:
+            kind = PENDING if is_edited and not is_same else ""
         else:
             kind = "" if is_same or name.startswith("--") else _kind(name, is_edited, is_same, saved, node, known)
         found += [Difference(name, kind, *_shown(name, node.values.get(name), saved.get(name)))] if kind else []
@@ -217,6 +219,7 @@ def learned(
     is_whole = known.settings is not None and not known.is_partial
     # A rewrite keeps a rename-command, but no other line that the node does not report.
     unseen = [name for name, it in verdicts.items() if it is None and name != "rename-command" and not is_of_user(name)]
+    unseen += [it for it in _OF_THE_UNIT if verdicts.get(it) is False and f"--{it}" not in (now.settings or ())]
     if False not in edited and (is_whole or (is_rewritten and not unseen)):
         return State(now.salt, now.settings, users)
     running = {name: it for name, it in (now.settings or {}).items() if verdicts.get(name)}

@@ -11,10 +11,10 @@ This module is private to the collection redis_ha.sentinel.
 import json
 import os
 import re
-from typing import Any, Dict, List, Mapping, NamedTuple, Sequence, Tuple
+from typing import Any, Dict, List, Mapping, NamedTuple, Optional, Sequence, Tuple
 
 from .._model.settings_table import canonical_name
-from .comparison import Node, State, compare, is_of_user, learned, saved_values, sentinel_edits, state_of
+from .comparison import UNSAVED, Node, State, compare, is_of_user, learned, saved_values, sentinel_edits, state_of
 from .config import Files, read_files
 from .containers import inspect
 from .directives import USER, Line, Values, fingerprint, parse, values_of
@@ -116,8 +116,11 @@ class _NodeFiles:
         state = learned(known, now, saved, self.node, differences, bool(rewritten))
         changed = [it.name for it in differences]
         shadowed = self._shadowed(source, files, changed)
+        unsaved = [it for it in differences if it.kind == UNSAVED and not (files.acl_paths and is_of_user(it.name))]
+        changed_s = self._vouched_s(files, bool(unsaved))
         if asked["writes_note"]:
-            self._write_note(state, source, sorted({*shadowed, *self._settings_of(files.included)}))
+            self._write_note(state, source, sorted({*shadowed, *self._settings_of(files.included)}), changed_s)
+        is_as_known = state == (now._replace(users=state.users) if files.acl_paths else now)
         sets_default = bool(files.acl_paths) or any(name == "user" and it[:1] == ["default"] for name, it in lines)
         role = next((words for name, words in reversed(lines) if name == "replicaof"), [])
         return {
@@ -127,7 +130,7 @@ class _NodeFiles:
             "ignores_requirepass": sets_default and "requirepass" in changed and f"{USER}default" not in changed,
             "has_included_role": any(name == "replicaof" for name, _words in files.included),
             "differences": [it._asdict() for it in differences],
-            "is_unedited": state == (now._replace(users=state.users) if files.acl_paths else now),
+            "is_unedited": is_as_known and not (unsaved and changed_s is None),
             "may_rewrite": self._may_rewrite(saved, files),
             "has_aclfile": bool(files.acl_paths),
             "has_command_line": ".conf" in self.launch.command and "$" not in self.launch.command,
@@ -152,6 +155,18 @@ class _NodeFiles:
             return State(self.salt, now.settings, users)
         return State(self.salt, noted.get("settings"), users, bool(noted.get("is_partial")))
 
+    def _vouched_s(self, files: Files, has_unsaved: bool) -> Optional[float]:
+        """Return the ctime of the files; ``None`` if an unsaved value may have been saved and then edited out again.
+
+        That edit leaves the files as the note has them, so only their time shows it. A copy inherits the answer.
+        """
+        noted: Optional[float] = self.noted.get("changed_s")
+        if self.copy in files.paths:
+            return noted
+        changed_s = max(map(self.machine.changed_s, files.paths))
+        is_untouched = changed_s == noted or changed_s <= self.machine.started_s(self.launch.pid)
+        return changed_s if is_untouched or not has_unsaved else None
+
     def _alone(self, path: str) -> Tuple[Values, Node]:
         """Return the values of a file without those that it includes, and the values that a rewrite puts into it."""
         lines, node = self._resolved(parse(self.machine.read(path))), self.node
@@ -167,13 +182,13 @@ class _NodeFiles:
         then = then if then.get("text") == fingerprint(self.salt, copy) else {}
         return judge(self._alone(self.copy)[0], *self._alone(self.file), may_be_rewrite, then, self.salt)
 
-    def _write_note(self, state: State, source: str, included: Sequence[str]) -> None:
+    def _write_note(self, state: State, source: str, included: Sequence[str], changed_s: Optional[float]) -> None:
         copy = self.note.get("copy", {})
         if source == self.file:
             text = fingerprint(self.salt, self.machine.read(source))
             copy = {"text": text, **circumstances(*self._alone(source), self.salt)}
         note = {"format": NOTE_FORMAT, "run_id": self.node.run_id, **state._asdict(), "copy": copy}
-        note["included"] = included
+        note.update(included=included, changed_s=changed_s)
         if note != self.note:
             self.machine.try_to_write(f"{self.file}.redis_ha_note", json.dumps(note), f"{self.file}.redis_ha_new")
 

@@ -176,13 +176,11 @@ class OwnFiles:
         doubted = (it for it in kept if not (it in old or found[it.address].is_unedited or found[it.address].fault))
         found |= self._hosts.compare(doubted, running, True, of_copy=True)
         unedited = [it for it in kept if it in old or found[it.address].is_unedited]
-        # Only a node on which somebody has set a value can have an unsaved one.
-        was_set = [
-            it for it in kept if running.get(it.address, {}).get("may_have_set_users") and not found[it.address].fault
-        ]
         answers = self._hosts.run_script({it: "put_back_mode" if it in unedited else "put_back" for it in kept})
         lost = {it.item.host for it in answers if it.rc is None}
-        found |= self._hosts.compare((it for it in was_set if it in unedited and it.host not in lost), running, True)
+        # The note must follow the rewrite, which has saved what was unsaved.
+        rewritten = [it for it in unedited if not (it.host in lost or found[it.address].fault)]
+        found |= self._hosts.compare(rewritten, running, True)
         self._warnings += [(it.item.host, it.failure) for it in answers if it.failure and it.item.host not in lost]
         failures = {it.item.host: it.failure for it in answers}
         for file in kept:

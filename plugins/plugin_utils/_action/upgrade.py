@@ -65,7 +65,7 @@ class UpgradeAction(OwnHostAction):
 
     def _upgrade(self, look: Look, is_trial: bool = False) -> dict[str, Any]:
         """Refresh the lists, and install the packages. A trial only asks the package manager whether it would."""
-        if (facts := self._detect_package_manager()).get("failed"):
+        if is_trial and (facts := self._detect_package_manager()).get("failed"):
             return facts
         if (refreshed := self._refresh_lists()).get("failed"):
             return {**refreshed, "msg": refreshed.get("stderr") or refreshed.get("msg")}

@@ -2,6 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+# Your variables and later tasks may use this fact.
+- name: Detect the package manager
+  ansible.builtin.setup:
+    gather_subset: ["!all", "!min", pkg_mgr]
+
 - name: Refresh the lists of packages, and install the new versions
   redis_ha.sentinel.rolling_steps:
     steps: [upgrade]

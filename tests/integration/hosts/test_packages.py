@@ -176,7 +176,8 @@ def test_server_that_needrestart_has_restarted_is_not_restarted_again(workspace)
     with Site(workspace, NEEDRESTART, node_config=AOF) as site:
         site.b.run("systemd-run --unit other python3 -c 'import ssl, time; time.sleep(900)'")
         before, other_before = site.processes(), site.b.run(other)
-        run = roll(site, "upgrade", rolling_packages=["*"], **ONLY_B)
+        by_fact = "{{ ['*'] if ansible_facts.pkg_mgr == 'apt' else [] }}"
+        run = roll(site, "upgrade", rolling_packages=by_fact, **ONLY_B)
         assert (run.succeeded, "Restarted, on another build" in run.stdout) == (True, True), run.stdout
         assert starts_since(site, before) == ONCE_ON_B
         assert not site.b.run("for pid in $(pgrep redis-); do grep 'r-xp.*(deleted)' /proc/$pid/maps || true; done")

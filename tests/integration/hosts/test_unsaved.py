@@ -55,6 +55,13 @@ def test_own_play_saves_each_rotated_password_after_an_earlier_switchover_and_sh
 
         assert [logs_in(replica, "app", it) for it in passwords] == [False, False, True]
         assert ("a restart will change" in said, 'main("""' in said) == (False, False), "that would show the salt"
+        for host in site.hosts:
+            site.command(host, 6379, "ACL", "SETUSER", "revoked", "on", "nopass")
+            site.command(host, 6379, "CONFIG", "REWRITE")
+            host.run(f"sed -i '/^user revoked/d' {FILE}")
+        site.wait_until_healthy()
+        assert "a restart will change user revoked" in " ".join(switch_over(site).split())
+        assert not [host for host in site.hosts if "revoked" in host.read(FILE)]
         shown = said + "".join(host.read(f"{FILE}.redis_ha_note") for host in site.hosts)
         assert not [it for password in passwords for at in range(15) if (it := password[at : at + 6]) in shown]
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
 
 from ....module_utils._host.comparison import UNSAVED
 from ....module_utils._host.directives import USER
@@ -71,7 +72,7 @@ def dropped_values(
         lines = ", ".join(f"'{it.name} {as_typed(it.name, it.runs)}'" for it in dropped)
         said += [
             f"{abridged(it for it in settings if settings[it])} has dropped values that were set with CONFIG SET and "
-            f"never saved, so {'; '.join(dict.fromkeys(MATTERS[it.name].consequence for it in dropped))}. To keep them, "
+            f"are not in its files, so {'; '.join(dict.fromkeys(MATTERS[it.name].consequence for it in dropped))}. To keep them, "
             f"add these lines to the end of each node's redis.conf: {lines}. If you meant that, add {_WAIVER} to waivers."
         ]
     if names := dict.fromkeys(it for them in users.values() for it in them):
@@ -97,3 +98,7 @@ def restore_sentinel_edits(turn: Turn) -> None:
             why = parse(TaskResult, done).failure(final_key="settled")
             turn.stop_if("edits", why and f"Sentinel {sentinel} has erased an edit of its file. Send it {typed}. {why}")
             turn.show([f"Sentinel {sentinel} had erased an edit of its file, so the run has sent it {typed}."])
+            # The later steps judge the new values. If the operator then takes one back, a resumed run must not resend it.
+            turn.topology(_abilities=list(turn.batch.servers), _running=list(turn.batch.servers))
+            left = {server: it for server, it in turn.record.differences.items() if server != sentinel}
+            turn.record = replace(turn.record, differences=left)

@@ -95,6 +95,36 @@ def test_rewrite_shows_that_a_newer_file_has_no_edit(server):
     assert server.ask(of_copy=True)["is_unedited"]
 
 
+@pytest.mark.parametrize("is_edited_back", [True, False])
+def test_value_that_was_saved_and_then_edited_out_again_is_not_saved_once_more(server, is_edited_back):
+    text = server.file.read_text()
+    server.file.write_text(text)
+    server.copy_and_rewrite()
+    server.ask(of_copy=True)
+    assert server.ask()["is_unedited"]
+    server.set("maxmemory", "5")
+    if is_edited_back:
+        text = server.file.read_text()
+        server.file.write_text(f"{text}maxmemory 5\n")
+        before = server.file.stat().st_ctime
+        while server.file.stat().st_ctime == before:
+            server.file.write_text(text)
+    for _run in range(2):
+        assert server.ask()["is_unedited"] != is_edited_back
+        shutil.copy(server.file, f"{server.file}.redis_ha_copy")
+        assert server.ask(of_copy=True)["is_unedited"] != is_edited_back
+
+
+@pytest.mark.parametrize("has_note", [True, False])
+def test_edit_of_supervised_is_kept_if_no_command_line_sets_it(server, has_note):
+    server.settings["supervised"] = "no"
+    server.ask(writes_note=has_note)
+    server.file.write_text("hz 10\ndir ./\nsupervised systemd\n")
+    assert server.kinds() == ({"supervised": "pending"} if has_note else {})
+    server.copy_and_rewrite()
+    assert not server.ask(of_copy=True)["is_unedited"]
+
+
 def test_what_is_out_of_reach_is_a_fault_and_a_note_that_cannot_be_written_is_none(server):
     (server.folder / "redis.conf.redis_ha_note").mkdir()
     assert ("fault" in server.ask(), list(server.folder.glob("*_new"))) == (False, [])

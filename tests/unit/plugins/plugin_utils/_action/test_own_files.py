@@ -68,13 +68,13 @@ def play(monkeypatch, tmp_path):
 
 
 def test_hosts_are_reached_by_the_connection_of_the_play_and_only_an_edited_file_gets_its_content_back(play):
-    running = {file.address: {"may_have_set_users": False} for file in FILES}
-    with play.keeping(running, stg1=[COPIED, *[compared("stg1")] * 2, ""], stg2=[f"{COPIED}unedited {PATH}\n", "", ""]):
+    stg2 = [f"{COPIED}unedited {PATH}\n", compared("stg2"), "", compared("stg2")]
+    with play.keeping(RUNNING, stg1=[COPIED, *[compared("stg1")] * 2, ""], stg2=stg2):
         assert play.has_left_copies()
     assert play.logins == {("ssh", "sudo")}
     assert play.calls == {
         "stg1": ["keep", "compare", "compare", "put_back"],
-        "stg2": ["keep", "compare", "put_back_mode"],
+        "stg2": ["keep", "compare", "put_back_mode", "compare"],
     }
     assert (play.terminal.errors, play.has_left_copies()) == ([], False)
 

@@ -152,6 +152,11 @@ def test_restarted_sentinel_gets_its_erased_edit_unless_it_has_another_value_by_
     assert (done.arguments.get("wait_for_servers") == sent, done.state["done"]) == (is_sent, ["redis-2"])
 
 
+def test_sentinel_is_judged_with_the_edit_that_it_was_sent():
+    calls = restart([EDIT], {"shop quorum": "2"}, server=SENTINEL).calls
+    assert calls[-calls[::-1].index("wait_for_servers")] == "topology_info"
+
+
 def test_run_prints_the_sentinel_set_that_it_could_not_send():
     done = restart([EDIT], {"shop quorum": "2"}, server=SENTINEL, wait_for_servers={"failed": True, "msg": "NOPERM"})
     assert "Send it SENTINEL SET shop quorum 1. NOPERM" in done.stopped["msg"]

@@ -55,7 +55,7 @@ def visit(
 ):
     health = health or {"checks": list(checks), "snapshot": after["masters"]["shop"]}
     given = {"state": json.dumps(state or planned()), "before": health, "drain": {"masters": []}, **more}
-    return Visit(at(["redis-2"], topology_info=[before, after], **given), steps, cordon=False)
+    return Visit(at(["redis-2"], topology_info=[before, after, after], **given), steps, cordon=False)
 
 
 NO_SENTINEL_USER = {f"sentinel_{kind}": [] for kind in ("users", "passwords", "rights")}
