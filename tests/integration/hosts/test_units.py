@@ -170,6 +170,8 @@ def test_former_master_in_a_folder_of_root_restarts_as_a_replica_and_gets_its_fi
             False,
         ), plan
 
+        # A switchover fails if only some nodes can write their files.
+        site.c.run("chmod 755 /etc/redis")
         file = site.a.read("/etc/redis/redis.conf")
         run = roll(site, "restart", rolling_hosts="redis-a")
         assert run.succeeded, run.stdout
