@@ -89,13 +89,21 @@ LINTERS: Mapping[str, Sequence[Step]] = {
 }
 
 NOT_QUICK = (
+    "tests/unit/plugins/module_utils/_input/test_reader.py",
     "tests/unit/plugins/module_utils/_membership/test_reset.py",
     "tests/unit/plugins/module_utils/_move/test_bad_states.py",
+    "tests/unit/plugins/module_utils/_move/test_crash_under_tls.py",
+    "tests/unit/plugins/module_utils/_move/test_distance.py",
+    "tests/unit/plugins/module_utils/_move/test_failover.py",
     "tests/unit/plugins/module_utils/_move/test_move_to_target.py",
     "tests/unit/plugins/module_utils/_move/test_order.py",
+    "tests/unit/plugins/module_utils/_move/test_restart_fence.py",
     "tests/unit/plugins/module_utils/_move/test_restarted.py",
+    "tests/unit/plugins/module_utils/_move/test_resume.py",
     "tests/unit/plugins/module_utils/_recover/test_recover.py",
+    "tests/unit/plugins/module_utils/_recover/test_turn.py",
     "tests/unit/plugins/plugin_utils/_guard/test_names.py",
+    "tests/unit/plugins/plugin_utils/_report/test_parse.py",
     "tests/unit/specification/test_interleavings.py",
 )
 """The unit tests that `make quick` and `make test` leave out. Together they take longer than all others."""
