@@ -129,7 +129,7 @@ def test_documented_shell_commands_succeed_on_real_deployment(
     if "switchover.yml --check" in block.text:
         assert re.findall(r"\bchanged=(\d+)", output) == ["1", "1", "0"]
         assert deployment.master() is deployment.nodes()[1]
-    if block.page in SHOWS_OUTPUT_OF and SHOWS_OUTPUT_OF[block.page] in block.text:
+    if block.page in SHOWS_OUTPUT_OF and SHOWS_OUTPUT_OF[block.page] in "\n".join(commands):
         assert matches_documented_output(block.page, output), output
 
 

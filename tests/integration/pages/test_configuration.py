@@ -120,7 +120,8 @@ def test_example_play_rotates_password_without_losing_writes(server: str) -> Non
 
 
 def test_rewritten_config_used_as_template_gets_new_settings_and_drops_old_password() -> None:
-    given = json.dumps({"redis_ha_redis_password": NEW, "present_master": "127.0.0.1 1", "redis_settings": {"hz": 11}})
+    addresses = {"present_master": "127.0.0.1 1", "redis_address": "127.0.0.2"}
+    given = json.dumps({"redis_ha_redis_password": NEW, "redis_settings": {"hz": 11}, **addresses})
     # Ansible would include the templates that other tests have left in the shared workspace.
     with Workspace() as own:
         shutil.copytree(CHECKOUT / "examples/templates", own.folder / "templates")
