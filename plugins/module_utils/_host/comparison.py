@@ -71,6 +71,11 @@ def is_of_user(name: str) -> bool:
     return name.startswith((USER, RULES))
 
 
+def sets_default_user(lines: Sequence[Line]) -> bool:
+    """Return whether an aclfile or a line ``user default`` takes the place of ``requirepass``."""
+    return any((name == "aclfile" and any(it)) or (name == "user" and it[:1] == ["default"]) for name, it in lines)
+
+
 def saved_values(lines: Sequence[Line], node: Node, salt: str) -> Values:
     """Return what the node would run after a restart with these lines, as far as it reports that. Leave out its role."""
     reported = {name.partition(" ")[0] for name in node.values}.union(_NOT_REPORTED)
@@ -166,8 +171,7 @@ def compare(
     lowered = "maxclients" if runs == node.most_clients and wanted.isdecimal() and int(wanted) > int(runs) else ""
     named = {name for name, _words in lines}
     ignored = set(_OF_THE_UNIT).intersection(options)
-    has_default = "aclfile" in named or any(name == "user" and it[:1] == ["default"] for name, it in lines)
-    if "requirepass" in options and not has_default:
+    if "requirepass" in options and not sets_default_user(lines):
         # The command line gives that user its password.
         ignored.add(f"{USER}default")
     found = []

@@ -14,7 +14,18 @@ import re
 from typing import Any, Dict, List, Mapping, NamedTuple, Optional, Sequence, Tuple
 
 from .._model.settings_table import canonical_name
-from .comparison import UNSAVED, Node, State, compare, is_of_user, learned, saved_values, sentinel_edits, state_of
+from .comparison import (
+    UNSAVED,
+    Node,
+    State,
+    compare,
+    is_of_user,
+    learned,
+    saved_values,
+    sentinel_edits,
+    sets_default_user,
+    state_of,
+)
 from .config import Files, read_files
 from .containers import inspect
 from .directives import USER, Line, Values, fingerprint, parse, values_of
@@ -121,7 +132,9 @@ class _NodeFiles:
         if asked["writes_note"]:
             self._write_note(state, source, sorted({*shadowed, *self._settings_of(files.included)}), changed_s)
         is_as_known = state == (now._replace(users=state.users) if files.acl_paths else now)
-        sets_default = bool(files.acl_paths) or any(name == "user" and it[:1] == ["default"] for name, it in lines)
+        sets_default = sets_default_user(lines)
+        # That user is then not compared, so the deletion of its line would go unseen.
+        may_hide_edit = "requirepass" in options and not sets_default
         role = next((words for name, words in reversed(lines) if name == "replicaof"), [])
         return {
             "verdict": verdict,
@@ -130,7 +143,7 @@ class _NodeFiles:
             "ignores_requirepass": sets_default and "requirepass" in changed and f"{USER}default" not in changed,
             "has_included_role": any(name == "replicaof" for name, _words in files.included),
             "differences": [it._asdict() for it in differences],
-            "is_unedited": is_as_known and not (unsaved and changed_s is None),
+            "is_unedited": is_as_known and not may_hide_edit and not (unsaved and changed_s is None),
             "may_rewrite": self._may_rewrite(saved, files),
             "has_aclfile": bool(files.acl_paths),
             "has_command_line": ".conf" in self.launch.command and "$" not in self.launch.command,

@@ -66,7 +66,7 @@ class HostNames:
     def in_lines(self, lines: Sequence[str]) -> list[str]:
         """Add the inventory hostname to each address in the lines, and realign any tables among them.
 
-        The tables come from filters, which cannot see the inventory. Only the layout depends on finding them again.
+        Most tables come from filters, which cannot see the inventory. Only the layout depends on finding them again.
         """
         named: list[str] = []
         while len(named) < len(lines):
