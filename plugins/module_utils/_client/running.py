@@ -13,7 +13,7 @@ from contextlib import closing
 from typing import Any
 
 from .._host.comparison import Node
-from .._host.directives import Line, values_of
+from .._host.directives import Line, login_with, values_of
 from .._model.address import Address
 from .._model.errors import ServerError
 from .._model.hold import is_held
@@ -71,8 +71,9 @@ def _of_node(pool: ConnectionPool, node: NodeView, salt: str) -> dict[str, Any]:
     # Before Redis 7.0, the statistics do not tell CONFIG SET from CONFIG GET.
     settings_set, users_set = ("config|get" not in calls or bool(calls & it) for it in (_SETS_SETTINGS, _SETS_USERS))
     defaults = {"save": "3600 1 300 100 60 10000" if node.compatible_version >= (6, 2, 0) else ""}
+    values, login = values_of(lines, salt), login_with(named.get("requirepass", ""), salt)
     # The controller adds the salt, which must be in no result.
-    return Node(node.info.get("run_id", ""), "", values_of(lines, salt), defaults, settings_set, users_set)._asdict()
+    return Node(node.info.get("run_id", ""), "", values, defaults, settings_set, users_set, login)._asdict()
 
 
 def _of_sentinel(pool: ConnectionPool, address: Address) -> dict[str, Any]:

@@ -36,6 +36,7 @@ class Node(NamedTuple):
         salt: The salt of the hashes in ``values``.
         defaults: Those defaults of its version that ``DEFAULTS`` does not have.
         may_have_set: Whether anybody may have changed a setting since its start. ``may_have_set_users`` is for the users.
+        login_by_requirepass: How the user default would log in with the ``requirepass`` that the node runs.
         most_clients: The ``maxclients`` that its limit of open files allows. Its host adds that.
     """
 
@@ -45,6 +46,7 @@ class Node(NamedTuple):
     defaults: Values
     may_have_set: bool
     may_have_set_users: bool
+    login_by_requirepass: str = ""
     most_clients: str = "0"
 
 
@@ -99,6 +101,16 @@ def saved_values(lines: Sequence[Line], node: Node, salt: str) -> Values:
     return {**defaults, **found}
 
 
+def values_after_restart(lines: Sequence[Line], options: Collection[str], node: Node) -> Values:
+    """Return the ``saved_values`` with the node's salt, for a command line that has these ``options``."""
+    return {**saved_values(lines, node, node.salt), **_login_by_option(lines, options, node.login_by_requirepass)}
+
+
+def _login_by_option(lines: Sequence[Line], options: Collection[str], login: str) -> Values:
+    """Give the user default this ``login`` if the command line decides its password."""
+    return {f"{USER}default": login} if "requirepass" in options and not sets_default_user(lines) else {}
+
+
 def _as_read(lines: Sequence[Line], node: Node) -> Iterator[Line]:
     """Yield the lines, with an empty ``save`` before each one that replaces the earlier ones instead of adding to them.
 
@@ -120,6 +132,7 @@ def _as_read(lines: Sequence[Line], node: Node) -> Iterator[Line]:
 def state_of(lines: Sequence[Line], options: Collection[str], node: Node, salt: str) -> State:
     """Return the state of files with these ``lines``, for a command line that has these ``options``."""
     values = {**saved_values(lines, node, salt), **{f"--{name}": "" for name in options}}
+    values.update(_login_by_option(lines, options, "--requirepass"))
     hashes = {name: fingerprint(salt, value) for name, value in values.items()}
     settings, users = ({k: it for k, it in hashes.items() if is_of_user(k) == part} for part in (False, True))
     return State(salt, settings, users)
@@ -164,16 +177,13 @@ def compare(
         known: The last known state of the files.
         rewritten: The node's own rewrite of its file, if there is one. It shows which values are not the defaults.
     """
-    saved, now = saved_values(lines, node, node.salt), state_of(lines, options, node, known.salt)
+    saved, now = values_after_restart(lines, options, node), state_of(lines, options, node, known.salt)
     not_default = {name for name, _words in rewritten if name in node.values} - {*saved, "dir", "pidfile"}
     # A node lowers maxclients to what the system allows.
     wanted, runs = (it.get("maxclients", "") for it in (saved, node.values))
     lowered = "maxclients" if runs == node.most_clients and wanted.isdecimal() and int(wanted) > int(runs) else ""
     named = {name for name, _words in lines}
     ignored = set(_OF_THE_UNIT).intersection(options)
-    if "requirepass" in options and not sets_default_user(lines):
-        # The command line gives that user its password.
-        ignored.add(f"{USER}default")
     found = []
     for name in sorted({*saved, *node.values, *(known.settings or ()), *(known.users or ())} - ignored):
         before, after = known.of(name), now.of(name) or {}

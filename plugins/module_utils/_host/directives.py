@@ -108,6 +108,11 @@ def _number(word: str) -> str:
     return word.rstrip("0").rstrip(".") if re.fullmatch(r"\d+\.\d+", word) else word
 
 
+def login_with(requirepass: str, salt: str) -> str:
+    """Return how the user default logs in if only this ``requirepass`` decides that."""
+    return _user(["on", f">{requirepass}" if requirepass else "nopass"], salt)[0]
+
+
 def _user(words: Sequence[str], salt: str) -> Tuple[str, str]:
     """Return how a user logs in, and its other rules."""
     rules: List[str] = []

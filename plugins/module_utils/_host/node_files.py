@@ -25,6 +25,7 @@ from .comparison import (
     sentinel_edits,
     sets_default_user,
     state_of,
+    values_after_restart,
 )
 from .config import Files, read_files
 from .containers import inspect
@@ -123,7 +124,7 @@ class _NodeFiles:
         text = self.machine.read(self.file)
         rewritten = parse(text) if source == self.copy and text != self.machine.read(source) else []
         differences = compare(lines, options, self.node, known, rewritten)
-        saved = saved_values(lines, self.node, self.node.salt)
+        saved = values_after_restart(lines, options, self.node)
         state = learned(known, now, saved, self.node, differences, bool(rewritten))
         changed = [it.name for it in differences]
         shadowed = self._shadowed(source, files, changed)
@@ -133,8 +134,6 @@ class _NodeFiles:
             self._write_note(state, source, sorted({*shadowed, *self._settings_of(files.included)}), changed_s)
         is_as_known = state == (now._replace(users=state.users) if files.acl_paths else now)
         sets_default = sets_default_user(lines)
-        # That user is then not compared, so the deletion of its line would go unseen.
-        may_hide_edit = "requirepass" in options and not sets_default
         role = next((words for name, words in reversed(lines) if name == "replicaof"), [])
         return {
             "verdict": verdict,
@@ -143,7 +142,7 @@ class _NodeFiles:
             "ignores_requirepass": sets_default and "requirepass" in changed and f"{USER}default" not in changed,
             "has_included_role": any(name == "replicaof" for name, _words in files.included),
             "differences": [it._asdict() for it in differences],
-            "is_unedited": is_as_known and not may_hide_edit and not (unsaved and changed_s is None),
+            "is_unedited": is_as_known and not (unsaved and changed_s is None),
             "may_rewrite": self._may_rewrite(saved, files),
             "has_aclfile": bool(files.acl_paths),
             "has_command_line": ".conf" in self.launch.command and "$" not in self.launch.command,

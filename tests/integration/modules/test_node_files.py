@@ -13,6 +13,8 @@ import time
 from pathlib import Path
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.comparison import Node, compare, state_of
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.directives import parse
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.settings_table import DEFAULTS
 
 from lab import Deployment
@@ -126,6 +128,28 @@ def test_save_lines_around_an_include_are_read_as_the_server_reads_them(spec, tm
             node = started(deployment, text)
             node.command("CONFIG", "SET", "timeout", "0")
             assert NodeFiles(node).kinds() == {}
+
+
+@EVERY_SERVER
+def test_password_on_the_command_line_is_no_difference_until_acl_setuser_adds_another(spec):
+    login = {"node_config": ["requirepass secret"], "node_auth": (None, "secret")}
+    with Deployment(spec, replicas=0, sentinels=0, **login) as deployment:
+        (node,) = deployment.nodes()
+        edit_config_file(node, drop=["requirepass", "user default"])
+        node.arguments += ["--requirepass", "secret"]
+        restart(node)
+        files, lines = NodeFiles(node, "secret"), parse(node.config_path.read_text())
+
+        def kinds():
+            # Only a unit or a container shows the command line to a host.
+            running = Node(**files.running[node.address])._replace(salt=files.salt)
+            known = state_of(lines, ["requirepass"], running, "note")
+            return {it.name: it.kind for it in compare(lines, ["requirepass"], running, known) if "user" in it.name}
+
+        node.command("ACL", "SETUSER", "default", "on")
+        assert kinds() == {}
+        node.command("ACL", "SETUSER", "default", ">another")
+        assert kinds() == {"user default": "unsaved"}
 
 
 @EVERY_SERVER

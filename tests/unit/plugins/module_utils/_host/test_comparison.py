@@ -20,7 +20,12 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.comparison
     sentinel_edits,
     state_of,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.directives import END_OF_INCLUDE, parse, values_of
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.directives import (
+    END_OF_INCLUDE,
+    login_with,
+    parse,
+    values_of,
+)
 
 STOCK = """maxmemory 0;maxmemory-policy noeviction;timeout 0;hz 10;save 3600 1;requirepass "";loglevel notice;daemonize no
 notify-keyspace-events "";hash-max-listpack-entries 128;replica-priority 100;min-replicas-to-write 0;maxclients 10000
@@ -152,13 +157,26 @@ def test_command_line_makes_no_difference_where_the_file_says_nothing_or_a_packa
     assert kinds("daemonize no", "daemonize yes", "", options=["daemonize"]) == {}
 
 
-def test_password_on_the_command_line_is_that_of_the_user_default_unless_the_file_has_that_user():
-    assert (kinds("", "", WITH_SECRET, options=["requirepass"]), kinds(None, "", WITH_SECRET, ["requirepass"])) == (
-        {},
-        {},
-    )
-    typed = "user default on >other ~* &* +@all"
-    assert kinds(typed, typed, WITH_SECRET, options=["requirepass"]) == {"user default": "unsaved"}
+OTHER_DEFAULT, SAME_DEFAULT = (f"user default on '>{it}' ~* &* +@all" for it in ("other", "gänse füßchen"))
+OPEN_DEFAULT = "user default on nopass ~* &* +@all"
+
+
+@pytest.mark.parametrize(
+    ("then", "now", "runs", "kind"),
+    [
+        ("", "", "", None),
+        (None, "", "", None),
+        (OTHER_DEFAULT, OTHER_DEFAULT, "", "unsaved"),
+        pytest.param("", "", OTHER_DEFAULT, "unsaved", id="ACL SETUSER has changed the password"),
+        pytest.param(OTHER_DEFAULT, "", OTHER_DEFAULT, "unknown", id="a line with another password is deleted"),
+        pytest.param(OPEN_DEFAULT, "", OPEN_DEFAULT, "pending", id="a line without a password is deleted"),
+        pytest.param(SAME_DEFAULT, "", "", None, id="a template takes out the line of a rewrite"),
+    ],
+)
+def test_password_on_the_command_line_is_that_of_the_user_default_unless_the_file_has_that_user(then, now, runs, kind):
+    login = login_with("gänse füßchen", "salt")
+    found = kinds(then, now, f"{WITH_SECRET};{runs}", ["requirepass"], login_by_requirepass=login)
+    assert found == ({"user default": kind} if kind else {})
 
 
 @pytest.mark.parametrize(

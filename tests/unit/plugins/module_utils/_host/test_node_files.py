@@ -127,12 +127,12 @@ def test_edit_of_supervised_is_kept_if_no_command_line_sets_it(server, has_note)
 
 def test_deleted_user_default_is_kept_if_the_command_line_has_the_password(server, monkeypatch):
     monkeypatch.setattr(Launch, "options", ["requirepass"])
-    server.copy_and_rewrite()
-    server.ask(of_copy=True)
+    server.settings["requirepass"] = "of-the-command-line"
     server.file.write_text("hz 10\ndir ./\nuser default on nopass ~* +@all\n")
-    assert server.ask()["is_unedited"]
+    server.copy_and_rewrite()
+    assert server.ask(of_copy=True)["is_unedited"]
     server.file.write_text("hz 10\ndir ./\n")
-    assert (server.kinds(), server.ask()["is_unedited"]) == ({}, False)
+    assert (server.kinds(), server.ask()["is_unedited"]) == ({"user default": "pending"}, False)
 
 
 def test_what_is_out_of_reach_is_a_fault_and_a_note_that_cannot_be_written_is_none(server):
