@@ -1089,3 +1089,148 @@ releases:
       - tower.yml
       - watcher-and-lock.yml
     release_date: '2027-01-08'
+  4.0.0:
+    changes:
+      breaking_changes:
+        - With Valkey's fix for CVE-2026-125944, the check ``sentinel_votes``, and
+          so ``status``, warns if the Sentinels' ACL user may not publish to ``__sentinel__:hello``.
+          Add the rule that it prints, or writes can pause 10 s longer.
+        - failover, drain, move_back - in your own play, a redis.conf that ``chmod``
+          has touched since its node started counts as possibly edited. The run then
+          names the unsaved values instead of saving them. Put them into the file.
+        - rolling - ``upgrade`` is refused if dnf has a newer version of the servers'
+          packages that it cannot install. With ``best=False``, such a host used to
+          count as up to date. Enable the repository with the missing dependency,
+          or ``exclude`` that version.
+        - rolling - a run stops at the first host whose restart has harmfully dropped
+          a value that was set with ``CONFIG SET`` and never saved, or an address
+          of ``bind`` that clients use. Put the value into redis.conf, or add ``takeover_settings``
+          to ``waivers``. If a restart that may have dropped such a value leaves a
+          replica unable to take over, the run now stops even if another replica could.
+          If that was your edit, waive ``fit_replicas``.
+        - rolling - the run fails if a switchover has erased an edit of ``sentinel.conf``,
+          and it may not send ``SENTINEL SET``. Give the collection's user on the
+          Sentinels ``+sentinel|set``, or send the printed command and resume.
+        - rolling - the waiver ``takeover_users`` no longer covers a user who is logged
+          in, and whose login was never saved. Put that user into the files.
+        - rolling - without ``python3`` on a host's ``PATH``, a resumed run does not
+          see a new edit of redis.conf, and leaves the copy of a killed run for you
+          to merge. The connection ``paramiko`` cannot keep the files; use ``ssh``.
+      bugfixes:
+        - A Valkey that follows a newer Redis is no longer called an older version.
+        - A full cache is no longer refused because its replica needs more memory
+          for the same keys. If the master evicts already, and both nodes have the
+          same limit, policy, version and encodings, a warning says how much will
+          be evicted.
+        - A held second master is copied and released even if it is saving, or has
+          ``replica-serve-stale-data no``. A release that does not reach its configuration
+          file is reported.
+        - A printed command no longer refers to ``hostvars`` for a password that is
+          in ``group_vars/all``.
+        - A replaced master that is stuck in a script is not waited for, and its remedy
+          names ``SHUTDOWN NOSAVE``.
+        - After a switchover from a version before Redis 7.2 to a later one, the count
+          of the hosts that have arrived is true.
+        - Before Redis 7.2, a switchover with hundreds of users in redis.conf saves
+          the old master's role after the promotion. That rewrite takes seconds, and
+          could leave no master until Sentinel failed over.
+        - Before Redis 7.2, the checks no longer block every node for seconds if it
+          has many ACL users. With ACLs, give the collection's user on the nodes ``+acl|users
+          +acl|getuser``. Without these, one node at a time gets ``ACL LIST``.
+        - If a disk is full, the remedy says so, and no half-written file stays.
+        - No failback is printed to an old master with ``replica-priority 0``. The
+          dry run and the result say why there is no failback, also after a switchover
+          to a newer version, and warn if no node could replace the new master.
+        - The advice for a replica with other settings or users than its master no
+          longer undoes a rollout.
+        - The history and the report take the operator from ``LOGNAME`` if ``USER``
+          is not set, as under cron.
+        - The plan warns of applications on the master's Unix socket, which stay on
+          that node.
+        - The remedy for a node that Sentinel lists twice sets no value that the node
+          has, keeps the master's IP version, and names Valkey's dual channel.
+        - The run after a killed one decides by the content of redis.conf, and not
+          by its time, whether to restore the copy.
+        - '``history`` - with a ``master_name``, also from the inventory, it hid the
+          lines of whole runs, and with them the maintenances that had failed.'
+        - '``status``, ``precheck`` and ``postcheck`` - if no Sentinel answers, the
+          headline of the error is the cause, and not that a ``failed_when`` expression
+          was true.'
+        - cordon - in your own play, the role keeps the pending edits, owner and mode
+          of redis.conf.
+        - failover, drain, move_back - in your own play, a switchover saves values
+          from ``CONFIG SET`` and ``ACL SETUSER`` also after an earlier one, or else
+          names them.
+        - failover, drain, move_back - in your own play, a warning names the hosts
+          outside the play whose pending edits are erased. With ``connection`` set
+          to ``local``, the roles run neither ssh nor sudo for a node on another machine.
+        - rolling - ``upgrade`` names a hold of apt and the command that lifts it.
+          It no longer calls a host up to date if ``exclude`` or a pin may hide an
+          update.
+        - 'rolling - a resumed run repeats a finished host if you have corrected a
+          file whose name has a variable, such as ``src: "{{ item }}"``, or a role
+          that another role includes or depends on. That host used to keep the wrong
+          file.'
+        - rolling - a run that finds no host due keeps the state file, so ``move_back``
+          still undoes the last maintenance.
+        - rolling - the plan of a ``reboot`` warns of a container with ``unless-stopped``,
+          which Podman before 5.8 does not start at boot.
+      minor_changes:
+        - AWX - ``setup.yml`` also creates the job template ``Sentinel postcheck``.
+        - After Ctrl-C or a lost host, every playbook that changes something prints
+          what it has seen and the command to run next, and adds a line to the history.
+          Only ``rolling_maintenance`` did.
+        - Modules on a Linux controller run in a fork of Ansible's worker instead
+          of a new Python, so the playbooks need less processor time.
+        - The Markdown report counts the checks that have passed, and after a switchover
+          without findings it leaves out the plan, the steps and the events. The HTML
+          report still has them all.
+        - The collection knows the formats of Redis 8.12 and Valkey 9.2. It names
+          ``sentinel tls-verify-hostnames`` if a Sentinel of Redis 8.12 may be refusing
+          a certificate, and explains a Sentinel of Valkey 9.2 that does not start
+          because its folder is read-only.
+        - The example ``configure.yml`` now uses ``restart_if_needed``, and no longer
+          writes ``redis.conf.applied``. It starts a stopped node only if another
+          host is due. Your copy of the earlier example keeps working; use it to finish
+          a run that it has begun.
+        - The history's line for a whole run has ``master_names``, and fills ``started_at``
+          and ``lossless``. That of a rolling maintenance also has ``hosts``, ``versions``
+          and ``packages``. The playbook ``history`` shows the hosts, where a run
+          has stopped, and its error.
+        - '``rolling_maintenance`` has fewer tasks, and so prints a third less. If
+          a step or a built-in restart or upgrade fails, only the run''s last error
+          has the cause.'
+        - rolling - The plan says if a line ``user default`` or an ``aclfile`` keeps
+          an edit of ``requirepass`` from taking effect.
+        - 'rolling - ``rolling_maintenance_tasks: restart_if_needed`` restarts only
+          the hosts that have a pending edit, a replaced program or a changed unit.
+          It takes the place of a restart handler in your own ``site.yml``.'
+        - rolling - a restarted Sentinel gets the edits of its quorum and timeouts
+          that a switchover has erased from its file.
+        - rolling - a run that finds no host due names any stopped server in its summary
+          and report, and in the key ``down_servers`` of its result and history.
+        - rolling - after a ``reboot``, the run starts the servers whose unit or container
+          does not start at boot.
+        - rolling - the plan shows what each restart will change, and whether that
+          is a pending edit or an unsaved value. A real run leaves a note beside each
+          redis.conf for that, as ``redis.conf.redis_ha_note``.
+      release_summary: A run compares each node with its redis.conf, and so tells
+        a pending edit from an unsaved value. ``restart_if_needed`` restarts only
+        the hosts that need it, ``postcheck`` is a playbook, and plays take less time.
+        A rolling restart that harmfully drops an unsaved value now stops. ``docs/guides/upgrade.md``
+        has what most users must know.
+    fragments:
+      - endings.yml
+      - fork.yml
+      - pending-and-unsaved.yml
+      - repeated-runs.yml
+      - restart-if-needed.yml
+      - summary.yml
+      - switchovers.yml
+    objects:
+      playbook:
+        - description: Wait until the Sentinels agree and all replicas are in sync,
+            and check the deployment
+          name: postcheck
+          namespace: null
+    release_date: '2027-01-09'
