@@ -10,6 +10,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from tools import passed
 
 from lab import find_server
 from lab.runners.make import REAL, checkout_for_make, environment_of_make
@@ -20,7 +21,9 @@ from lab.runners.manual_pages import documented_command
 def test_documented_make_command_runs_small_subset_of_integration_tests(tmp_path: Path) -> None:
     find_server("redis-7.0")
     # The pytest that the command starts must not inherit the variables of the pytest that runs this test.
-    inherited = {name: value for name, value in environment_of_make().items() if not name.startswith("PYTEST_")}
+    # With the record of `make test-all`, it would leave out the tests that have passed.
+    ours = ("PYTEST_", passed.VARIABLE)
+    inherited = {name: value for name, value in environment_of_make().items() if not name.startswith(ours)}
     ran = subprocess.run(
         ["bash", "-c", documented_command("make run")],
         cwd=checkout_for_make(tmp_path, REAL),
