@@ -1196,7 +1196,7 @@ releases:
         - The history's line for a whole run has ``master_names``, and fills ``started_at``
           and ``lossless``. That of a rolling maintenance also has ``hosts``, ``versions``
           and ``packages``. The playbook ``history`` shows the hosts, where a run
-          has stopped, and its error.
+          has stopped, and the code of an error.
         - '``rolling_maintenance`` has fewer tasks, and so prints a third less. If
           a step or a built-in restart or upgrade fails, only the run''s last error
           has the cause.'
