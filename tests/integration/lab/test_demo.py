@@ -56,15 +56,17 @@ def figures(output: str, label: str) -> tuple[str, str]:
 
 
 def command_lines_with(text: str) -> list[str]:
-    """The command lines of this machine's processes that hold a text."""
+    """The command lines of the processes that have a text there or, as a forked module, only in their environment."""
     lines = []
     for path in Path("/proc").glob("[0-9]*/cmdline"):
         try:
-            lines.append(path.read_bytes().replace(b"\0", b" ").decode(errors="replace"))
+            line, environment = path.read_bytes(), path.with_name("environ").read_bytes()
         except OSError:
-            # The process has ended meanwhile.
+            # The process has ended meanwhile, or is another user's.
             continue
-    return [line for line in lines if text in line]
+        if text.encode() in line + environment:
+            lines.append(line.replace(b"\0", b" ").decode(errors="replace"))
+    return lines
 
 
 @pytest.fixture(scope="module")
@@ -144,7 +146,8 @@ def test_demo_interrupted_during_ansible_run_leaves_no_files_or_processes(tmp_pa
         assert process.stdout is not None
         shown = next((line for line in process.stdout if "It queries the servers" in line), None)
         deadline = time.monotonic() + 120
-        while not command_lines_with(f"{tmp_path}/redis-ha-ansible-") and time.monotonic() < deadline:
+        # Ansible, its worker, and the module.
+        while len(command_lines_with(f"{tmp_path}/redis-ha-ansible-")) < 3 and time.monotonic() < deadline:
             time.sleep(0.01)
         process.terminate()
     assert shown is not None

@@ -372,7 +372,7 @@ def replica_is_too_old(deployment: Deployment) -> Iterator[Sickness]:
     seen_up(deployment)
 
     def cure(remedy: str) -> None:
-        assert remedy.startswith("Upgrade it")
+        assert remedy == "Give it the master's product and version."
         node.stop()
         node.config_path.write_text(config)
         node.start(deployment.server)

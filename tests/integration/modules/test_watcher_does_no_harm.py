@@ -23,14 +23,15 @@ SERVERS = pytest.mark.parametrize("server", ["redis-6.0", "redis-6.2.6", "redis-
 AOF = ["appendonly yes"]
 
 
-def calls(node, command):
-    return node.command("INFO", "commandstats").get(f"cmdstat_{command}", {}).get("calls", 0)
-
-
 def await_looks(deployment, node, count=3):
-    """Wait until the watcher has asked the node again. A Sentinel asks only every ten seconds."""
-    wanted = calls(node, "client|setname") + count
-    deployment.wait_for(lambda: calls(node, "client|setname") >= wanted, 30, "the watcher to look")
+    """Wait until the watcher has asked the node again. The statistics would also count the lock's `CLIENT SETNAME`."""
+
+    def sees_look():
+        with node.client() as client, client.monitor() as monitor:
+            return any(monitor.next_command()["command"].endswith(":watcher") for _command in range(50))
+
+    for _look in range(count):
+        deployment.wait_for(sees_look, 30, "the watcher to look")
 
 
 def with_complete_file(deployment):
@@ -129,12 +130,12 @@ def test_finding_outlasts_the_old_master_and_the_lock(has_lock):
         with Watch(deployment, node) as watch:
             node.command("CONFIG", "SET", "replica-priority", 1)
             other.command("CONFIG", "SET", "replica-priority", 0)
-            await_looks(deployment, node, 4)
+            await_looks(deployment, node, 2)
             old.kill()
             deployment.wait_for(lambda: info(other)["master_port"] == node.port, 90, "Sentinel's failover")
             if has_lock:
-                # Without a lock, the watcher takes its run for ended after 15 s.
-                await_looks(deployment, node, 60)
+                # Without a lock, the watcher takes its run for ended after 15 s. It looks once a second.
+                await_looks(deployment, node, 20)
             else:
                 watch.unlock()
             node.restart()
