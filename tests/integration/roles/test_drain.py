@@ -45,7 +45,9 @@ def test_rolling_maintenance_exports_result_even_when_failback_fails(
     state = Record(
         hosts=("redis-1",), done=("redis-1",), masters={"gone": f"{A}:6379"}, began_at="then", ended_at="now"
     )
-    (tmp_path / "state.json").write_text(json.dumps(state.as_result()))
+    # The plan, which this play leaves out, always stores them.
+    stored = {**state.as_result(), "sentinels": list(two_hosts.sentinel_addresses)}
+    (tmp_path / "state.json").write_text(json.dumps(stored))
     (tmp_path / "end.yml").write_text(END)
     given = {
         "redis_ha_sentinels": two_hosts.sentinel_addresses[0],
