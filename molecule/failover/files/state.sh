@@ -14,7 +14,7 @@ by_itself="$by_itself|master_repl_offset|slave_repl_offset|slave_read_repl_offse
 asked='connected_clients|client_recent_|pubsub_|total_connections_|total_commands_|total_net_|total_reads_|total_writes_|instantaneous_'
 asked="$asked|expire_cycle_cpu_|keyspace_misses|total_error_replies|errorstat_|latency_percentiles_|acl_access_denied_|reply_buffer_"
 # These commands ask, subscribe, log in or queue, or replicas and Sentinels use them among themselves. A refused command has not run.
-questions='info|role|ping|auth|hello|multi|exec|discard|publish|subscribe|psubscribe|replconf|psync|pfcount|module.list|config.get|acl.dryrun|acl.log|acl.list'
+questions='info|role|ping|auth|hello|multi|exec|discard|publish|subscribe|psubscribe|replconf|psync|pfcount|module.list|config.get|acl.(dryrun|log|list|users|getuser)'
 questions="$questions|command.info|client.help|client.setname|client.setinfo|client.id|client.list|sentinel.(master|masters|replicas|slaves|sentinels|myid)"
 questions="$questions|sentinel.(ckquorum|config|get-master-addr-by-name|is-master-down-by-addr)"
 # Fields that change by themselves in a row, which holds what a Sentinel knows of a server.
