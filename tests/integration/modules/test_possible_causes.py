@@ -62,7 +62,10 @@ def test_refused_masterauth_of_a_replica_is_not_advised_for_the_master() -> None
         replica.command("CONFIG", "SET", "masterauth", "wrong")
         replica.command("CLIENT", "KILL", "TYPE", "master")
         (remedy,) = (it["remedy"] for it in findings(deployment) if it["name"] == "takeover_settings")
-        assert "Otherwise: Either value may be wrong. CONFIG SET masterauth on both nodes" in remedy
+        assert remedy.startswith(
+            "If you are rolling out this change, finish the rollout. Otherwise: "
+            "Either value may be wrong. CONFIG SET masterauth on both nodes"
+        )
         for node in (master, replica):
             node.command("CONFIG", "SET", "masterauth", "")
         deployment.wait_ready()
