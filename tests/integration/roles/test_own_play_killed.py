@@ -7,38 +7,19 @@ from __future__ import annotations
 
 import functools
 import json
-import os
 import re
-import signal
 import subprocess
 import time
-from contextlib import suppress
-from pathlib import Path
 
 import pytest
 
 from lab import Deployment
+from lab.runners.kill import kill_with_descendants
 from lab.servers.files import left_behind
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 ROLE = {"ansible.builtin.import_role": {"name": "redis_ha.sentinel.failover"}}
 KILLS = 10
-
-
-def family(pid):
-    """A process and its descendants, each stopped before its children are listed."""
-    with suppress(ProcessLookupError, FileNotFoundError):
-        os.kill(pid, signal.SIGSTOP)
-        yield pid
-        for file in list(Path(f"/proc/{pid}/task").glob("*/children")):
-            for child in file.read_text().split():
-                yield from family(int(child))
-
-
-def kill(process):
-    for pid in list(family(process.pid)):
-        with suppress(ProcessLookupError):
-            os.kill(pid, signal.SIGKILL)
 
 
 def saved_master(node):
@@ -106,7 +87,7 @@ def test_rerun_after_a_kill_at_any_moment_leaves_the_edits_and_the_true_roles(wo
                 wait_while(lambda: not copies(), process)
                 wait_while(lambda old=old, awaits=awaits_demotion: awaits and is_unmoved(old), process)
                 time.sleep(delay_s)
-                kill(process)
+                kill_with_descendants(process.pid)
             print(
                 f"KILLED {number}: copies {len(copies())}, roles {[it.command('ROLE')[0] for it in nodes]}", flush=True
             )
@@ -122,7 +103,7 @@ def test_rerun_after_a_kill_at_any_moment_leaves_the_edits_and_the_true_roles(wo
         edit(1)
         with start(old) as process:
             wait_while(lambda: not copies() or is_unmoved(old), process)
-            kill(process)
+            kill_with_descendants(process.pid)
         for node in nodes:
             node.command("CONFIG", "REWRITE")
         correct = {"lineinfile": {"path": "{{ item }}", "regexp": "^timeout ", "line": "timeout 2"}, "run_once": True}

@@ -5,12 +5,9 @@
 """The playbook `replace_host` replaces a host under load, also if it is killed in each step, and says what is left."""
 
 import json
-import os
 import re
-import signal
 import subprocess
-from contextlib import contextmanager, suppress
-from pathlib import Path
+from contextlib import contextmanager
 
 import pytest
 import redis
@@ -19,6 +16,7 @@ from bench.light_writers import LightWriters
 from lab import Deployment
 from lab.faults.command_proxy import CommandFaultProxy
 from lab.faults.unwritable_config import LAYOUTS, read_only_files
+from lab.runners.kill import kill_with_descendants
 from lab.runners.manual_pages import documented_command, replace_example_addresses
 from lab.runners.modules import RunningModule, run_module
 from lab.runners.prompt import paused_at_confirmation
@@ -60,16 +58,6 @@ def moved_master(deployment, new, name):
     return master
 
 
-def family(pid):
-    """A process and its descendants, each stopped before its children are listed. Ansible's workers have sessions of their own."""
-    with suppress(ProcessLookupError, FileNotFoundError):
-        os.kill(pid, signal.SIGSTOP)
-        yield pid
-        for file in list(Path(f"/proc/{pid}/task").glob("*/children")):
-            for child in file.read_text().split():
-                yield from family(int(child))
-
-
 @contextmanager
 def killed_afterwards(workspace, variables):
     """Run the playbook, and kill it when the block ends. It prints to the output of the test."""
@@ -80,9 +68,7 @@ def killed_afterwards(workspace, variables):
         try:
             yield
         finally:
-            for pid in list(family(process.pid)):
-                with suppress(ProcessLookupError):
-                    os.kill(pid, signal.SIGKILL)
+            kill_with_descendants(process.pid)
 
 
 @pytest.mark.timeout(1200)

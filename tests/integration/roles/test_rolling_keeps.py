@@ -7,10 +7,9 @@ from __future__ import annotations
 
 import contextlib
 import json
-import os
-import signal
 import subprocess
-from collections.abc import Callable, Iterator
+import sys
+from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -21,6 +20,7 @@ import yaml
 from bench.light_writers import LightWriters
 from lab import Deployment, LabError, Process, find_server
 from lab.checkout import CHECKOUT
+from lab.runners.kill import kill_with_descendants
 from lab.runners.playbooks import PlaybookRun, Workspace
 from lab.servers.files import left_behind
 from lab.servers.replica_priority import priority
@@ -29,6 +29,12 @@ from lab.sites.host_maintenance import DowntimeTracker, Restarter, managed_inven
 HOSTS = ("127.0.0.1", "127.0.0.2", "127.0.0.3")
 PLAYBOOK = "redis_ha.sentinel.rolling_maintenance"
 REPLICA_AND_MASTER = {"rolling_hosts": "redis-2,redis-1"}
+HOLDING_SYNC = """#!{python}
+import pathlib, signal, sys
+if sys.argv[1].startswith({file!r}):
+    pathlib.Path({held!r}).touch()
+    signal.pause()
+"""
 pytestmark = pytest.mark.timeout(1200)
 
 
@@ -51,27 +57,33 @@ class Site:
         options = {"project": self.folder, "inventory": inventory + hosts, "environment": environment, "check": check}
         return self.workspace.run(playbook, self.variables(more), **options)
 
-    def kill_run_when(self, condition: Callable[[], object], **more: Any) -> None:
+    def kill_run_before_put_back(self, node: Process, **more: Any) -> None:
+        """Kill a run just before it replaces the node's file. A stand-in for `sync` holds it there."""
         inventory, environment = managed_inventory(self.folder, self.deployment, self.restarter.url)
+        sync, held = self.folder / f"for-{node.port}/sync", self.folder / f"held-{node.port}"
+        sync.parent.mkdir()
+        sync.write_text(HOLDING_SYNC.format(python=sys.executable, file=str(node.config_path), held=str(held)))
+        sync.chmod(0o755)
+        environment = self.workspace.environment(environment)
+        environment["PATH"] = f"{sync.parent}:{environment['PATH']}"
         (self.folder / "hosts").write_text(inventory)
         command = ["ansible-playbook", PLAYBOOK, "-i", "hosts", "-e", json.dumps(self.variables(more))]
         with (self.folder / "log").open("w") as log:
             run = subprocess.Popen(
                 command,
                 cwd=self.folder,
-                env=self.workspace.environment(environment),
+                env=environment,
                 stdin=subprocess.DEVNULL,
                 stdout=log,
                 stderr=log,
-                start_new_session=True,
             )
         try:
-            self.deployment.wait_for(lambda: condition() or run.poll() is not None, 300, "the moment to kill the run")
+            self.deployment.wait_for(lambda: held.exists() or run.poll() is not None, 300, "the moment to kill the run")
             assert run.poll() is None, (self.folder / "log").read_text()
         finally:
-            with contextlib.suppress(ProcessLookupError):
-                os.killpg(run.pid, signal.SIGKILL)
+            kill_with_descendants(run.pid)
             run.wait()
+        assert Path(f"{node.config_path}.redis_ha_copy").exists()
 
     def tasks(self, name: str, *tasks: dict[str, Any]) -> str:
         (self.folder / name).write_text(json.dumps(tasks))
@@ -138,9 +150,9 @@ def test_pending_config_edit_is_applied_after_run_is_killed_at_each_host(workspa
     with site_of(workspace, tmp_path) as site:
         master, replica, other = site.nodes
         site.template()
-        site.kill_run_when(Path(f"{replica.config_path}.redis_ha_copy").exists, **REPLICA_AND_MASTER)
-        site.kill_run_when(lambda: "maxmemory 200000000" not in master.config_path.read_text(), **REPLICA_AND_MASTER)
-        assert Path(f"{master.config_path}.redis_ha_copy").exists()
+        site.kill_run_before_put_back(replica, **REPLICA_AND_MASTER)
+        site.kill_run_before_put_back(master, **REPLICA_AND_MASTER)
+        assert "maxmemory 200000000" not in master.config_path.read_text(), "the switchover has erased the edit"
         run = site.roll(**REPLICA_AND_MASTER)
         assert run.succeeded, run.stdout
         assert [node.command("INFO")["maxmemory"] for node in (master, replica)] == [200_000_000] * 2
