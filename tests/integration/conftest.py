@@ -24,6 +24,7 @@ FOR_ANY_PROCESS = tuple(
         "awx/test_setup.py",
         "bench/",
         "hosts/test_addresses.py",
+        "hosts/test_connections.py",
         "hosts/test_containers.py",
         "hosts/test_maintenance.py",
         "hosts/test_packages.py",
@@ -87,6 +88,7 @@ _SLOW_ON_HOSTS = tuple(
     f"{HERE}hosts/test_{name}.py"
     for name in (
         "addresses",
+        "connections",
         "container_owners",
         "containers",
         "drill",

@@ -12,17 +12,21 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import base64
-import copy
+import contextlib
 import json
 import os
 import re
 import shlex
+import tempfile
 import threading
 import time
 import zlib
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
+
+from ansible import constants
+from ansible.plugins import loader
 
 from ...module_utils._host.left_copy import RESUME, SET_ASIDE
 from .._common.play import play_of
@@ -31,7 +35,7 @@ from .._guard.catalog import COLLECTION
 from .._guard.inventory import Inventory
 from .._records.parser import parse
 from .._roles.pending_edits import Answer, Comparison, NodeFile, script_arguments
-from .transport import connect
+from .transport import connect, is_mitogen
 
 _FILES = COLLECTION / "roles/window/files"
 _SOURCES = (
@@ -124,21 +128,32 @@ class HostFiles:
         return found
 
     def login(self, host: str) -> tuple[Any, dict[str, Any]]:
-        """Return a copy of the action that runs on a host with ``become``, and the variables of its task."""
+        """Return an action that runs on a host with ``become``, and the variables of its task."""
         if host not in self._logins:
             self._logins[host] = self._new_login(host)
         return self._logins[host]
 
     def _new_login(self, host: str) -> tuple[Any, dict[str, Any]]:
-        action = copy.copy(self._action)
-        action._task = task = self._action._task.copy(exclude_tasks=True)
-        task.delegate_to = host
+        task = self._action._task.copy(exclude_tasks=True)
+        task.delegate_to, task.check_mode = host, False
         own = Inventory(self._task_vars).variables(host, play=play_of(self._action._task), task=self._action._task)
-        variables = {**self._task_vars, "ansible_delegated_vars": {host: own}}
-        action._connection = connect(task, action._templar, variables, action._play_context, becomes=True)
-        if action._connection.transport == "local":
+        # Mitogen takes the host's Python from these facts, and stores there the one that it discovers.
+        facts = dict(own.get("ansible_facts", {}))
+        variables = {**self._task_vars, "ansible_delegated_vars": {host: own}, "ansible_facts": facts}
+        connection = connect(task, self._action._templar, variables, self._action._play_context, becomes=True)
+        if connection.transport == "local":
             # Otherwise a password for become makes the input a terminal, and the script is never sent.
-            action._connection.set_option("pipelining", True)
+            connection.set_option("pipelining", True)
+        # Not a copy of our action: Mitogen fits each action to its connection, and looks for its ``run`` on the stack.
+        action = loader.action_loader.get(
+            "script",
+            task=task,
+            connection=connection,
+            play_context=self._action._play_context,
+            loader=self._action._loader,
+            templar=self._action._templar.copy_with_new_env(available_variables=own),
+            shared_loader_obj=self._action._shared_loader_obj,
+        )
         return action, variables
 
     def _compared(
@@ -161,16 +176,24 @@ class HostFiles:
         waits = []
         for host, (command, data) in commands.items():
             try:
-                action = self.login(host)[0]
+                action, variables = self.login(host)
             except Exception as error:  # noqa: BLE001 - connection plugins raise what they like
                 results[host] = _failure(error)
                 continue
             # A terminal echoes the input, and SSH shows all output with -vvv.
             action._connection._play_context.no_log = is_secret or action._task.no_log
+            arguments = (action, variables, command, data, results, host)
+            if is_mitogen(action._connection):
+                # Mitogen serves one connection of a worker at a time, and stops when the thread that has opened it
+                # ends. So its own timeouts apply here. A closed connection opens again at its next use.
+                _close(self._action._connection)
+                _execute(*arguments)
+                _close(action._connection)
+                continue
             is_ssh = action._connection.transport == "ssh"
             timeout_s = float(action._connection.get_option("timeout") if is_ssh else action._play_context.timeout)
             # A login cannot be cancelled, and a ThreadPoolExecutor would wait for it when the process ends.
-            thread = threading.Thread(target=_execute, args=(action, command, data, results, host), daemon=True)
+            thread = threading.Thread(target=_execute, args=arguments, daemon=True)
             thread.start()
             waits.append((thread, time.monotonic() + self.timeouts * timeout_s))
         for thread, deadline_s in waits:
@@ -178,20 +201,60 @@ class HostFiles:
         return {host: results.get(host, {"msg": "the host did not answer in time"}) for host in commands}
 
 
-def _execute(action: Any, command: str, data: bytes, results: dict[str, Result], host: str) -> None:
+def _close(connection: Any) -> None:
+    # A host that fails must not stop a switchover.
+    with contextlib.suppress(Exception):
+        connection.close()
+
+
+def _execute(
+    action: Any, variables: dict[str, Any], command: str, data: bytes, results: dict[str, Result], host: str
+) -> None:
+    try:
+        if action._connection.has_pipelining:
+            results[host] = _run_piped(action, command, data)
+        else:
+            results[host] = _run_as_script(action, variables, command, data)
+    except Exception as error:  # noqa: BLE001 - connection plugins raise what they like, and none may stop a switchover
+        results[host] = _failure(error)
+
+
+def _run_piped(action: Any, command: str, data: bytes) -> Result:
     # With ssh -tt, the input is a terminal. It has no end, and the shell would mix its prompts into the answer.
     connection = action._connection
     try:
         done = action._low_level_execute_command(f"head -c {len(data)} | {command}", in_data=data)
-    except Exception as error:  # noqa: BLE001 - connection plugins raise what they like, and none may stop a switchover
+    except Exception as error:  # noqa: BLE001 - the complaint about a missing terminal may come as any error
         done = _failure(error)
     arguments = (connection.get_option("ssh_extra_args") or "") if connection.transport == "ssh" else "-tt"
     if "-tt" not in arguments and _NEEDS_TERMINAL.search(f"{done.get('stderr')} {done.get('msg')}"):
         connection.set_option("ssh_extra_args", f"{arguments} -tt")
-        _execute(action, command, data, results, host)
-        return
+        return _run_piped(action, command, data)
     echoed = set(data.decode().splitlines())
-    results[host] = {**done, "stdout": "\n".join(it for it in done.get("stdout", "").splitlines() if it not in echoed)}
+    return {**done, "stdout": "\n".join(line for line in done.get("stdout", "").splitlines() if line not in echoed)}
+
+
+def _run_as_script(action: Any, variables: dict[str, Any], command: str, data: bytes) -> Result:
+    """Send a command and its input as a file, for a connection that does not pipe: paramiko, aws_ssm or Mitogen's.
+
+    The input may have a salt and hashes, so it cannot go on the command line. The file deletes itself first, because
+    Ansible leaves it behind if the run is killed, or with ``keep_remote_files``.
+    """
+    task, environment = action._task, action._task.environment
+    with tempfile.NamedTemporaryFile(dir=constants.DEFAULT_LOCAL_TMP) as script:
+        script.write(f"rm -f \"$0\" 2>/dev/null\n{command} <<'END_OF_INPUT'\n".encode() + data + b"END_OF_INPUT\n")
+        script.flush()
+        # Ansible's temporary folder may be mounted noexec.
+        task.args = {"_raw_params": shlex.quote(script.name), "executable": "/bin/sh"}
+        # The play's environment may have the servers' password, which the host's list of processes would show.
+        task.environment = []
+        try:
+            done = action.run(task_vars=variables)
+        finally:
+            task.environment = environment
+    if "rc" not in done:
+        return {"msg": done.get("msg")}
+    return {key: done[key] for key in ("rc", "stdout", "stderr")}
 
 
 def _failure(error: Exception) -> dict[str, Any]:

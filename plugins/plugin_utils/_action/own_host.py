@@ -295,8 +295,11 @@ class OwnHostAction(WindowAction):
             if key in result:
                 # Not ansible_facts: they name the Python that was discovered, which the user's tasks may replace.
                 return {name: result[name] for name in (key, "warnings") if name in result}
-            # Input keeps SSH from asking for a terminal.
-            plain = self._low_level_execute_command("/bin/sh", in_data=b"exit 0\n")
+            if self._connection.has_pipelining:
+                # Input keeps SSH from asking for a terminal.
+                plain = self._low_level_execute_command("/bin/sh", in_data=b"exit 0\n")
+            else:
+                plain = self._low_level_execute_command("true")
         except AnsibleError as error:
             is_login = isinstance(error, AnsibleConnectionFailure)
             return {"fault": (Fault.LOGIN if is_login else Fault.BECOME).value, "msg": str(error)}

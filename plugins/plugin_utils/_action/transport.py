@@ -61,10 +61,15 @@ def connect(task: Any, templar: Any, task_vars: dict[str, Any], previous: Any, b
         connection.set_become_plugin(plugins["become"])
     for kind, plugin in plugins.items():
         plugin.set_options(task_keys=keywords, var_options=_plugin_variables(kind, plugin, templar, host_vars))
-    if hasattr(connection, "on_action_run"):
+    if is_mitogen(connection):
         # Mitogen's connections read the variables themselves.
         connection.on_action_run(task_vars, task.delegate_to, task.get_loader().get_basedir())
     return connection
+
+
+def is_mitogen(connection: Any) -> bool:
+    """Return whether Mitogen's strategy has put a connection of its own in place of Ansible's."""
+    return hasattr(connection, "on_action_run")
 
 
 def _inherited(task: Any) -> Any:

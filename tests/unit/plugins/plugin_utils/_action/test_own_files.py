@@ -12,6 +12,7 @@ from ansible import constants
 from ansible.errors import AnsibleConnectionFailure
 from ansible.playbook.block import Block
 from ansible.playbook.play_context import PlayContext
+from ansible.plugins.action import ActionBase
 from ansible_collections.redis_ha.sentinel.plugins.action.failover import ActionModule
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.own_files import OwnFiles
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.pending_edits import NodeFile
@@ -51,7 +52,7 @@ class OwnPlay(Started):
                 return {"rc": 1, "stdout": "", "stderr": answer}
             return {"rc": 0, "stdout": answer, "stderr": ""}
 
-        monkeypatch.setattr(ActionModule, "_low_level_execute_command", execute)
+        monkeypatch.setattr(ActionBase, "_low_level_execute_command", execute)
 
     def keeping(self, running=None, **answers):
         self.answers = answers
