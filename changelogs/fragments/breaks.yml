@@ -1,6 +1,4 @@
-# SPDX-FileCopyrightText: The redis_ha.sentinel authors
-# SPDX-License-Identifier: GPL-3.0-or-later
-
 ---
 bugfixes:
   - roles - pending edits of redis.conf are kept over connections that cannot pipe, such as ``paramiko``, and under Mitogen.
+  - roles - the comparison of a node with its files uses Ansible's Python on the host, so ``python3`` need not be on the ``PATH``.

@@ -33,6 +33,7 @@ from .._common.play import play_of
 from .._common.results import Result
 from .._guard.catalog import COLLECTION
 from .._guard.inventory import Inventory
+from .._guard.variables import evaluate
 from .._records.parser import parse
 from .._roles.pending_edits import Answer, Comparison, NodeFile, script_arguments
 from .transport import connect, is_mitogen
@@ -50,8 +51,10 @@ _SOURCES = (
     ),
 )
 """What the comparison needs of module_utils, each file after those that it imports."""
-_PYTHON = '"$(command -v python3 || echo /usr/libexec/platform-python)" -I -'
-"""RHEL 8 has only the latter. With -I, Python imports nothing from the folder of the login."""
+_SEARCHES = (f"command -v {shlex.quote(name)}" for name in ("python3", *constants.INTERPRETER_PYTHON_FALLBACK))
+_ANY_PYTHON = f'"$({" || ".join(_SEARCHES)} || echo /usr/libexec/platform-python)"'
+"""Finds a Python that Ansible's discovery would find, without a further command. RHEL 8 has only the last."""
+_DISCOVERY_MODES = ("auto", "auto_silent", "auto_legacy", "auto_legacy_silent")
 _NEEDS_TERMINAL = re.compile(r"must have a tty|must be run from a terminal|tty is required")
 """How sudo with ``requiretty``, su and doas complain. SSH asks for no terminal when a command has input."""
 
@@ -118,7 +121,7 @@ class HostFiles:
                 asked |= {"container": file.in_container.partition(" ")[0], "has_left_copy": file in left}
                 asked |= {"running": values if file.is_sentinel else {**values, "salt": self.salt}}
                 questions.setdefault(file.host, []).append({**asked, "of_copy": of_copy, "writes_note": writes_note})
-        results = self._run({host: (_PYTHON, _program(it)) for host, it in questions.items()}, is_secret=True)
+        results = self._run_programs({host: _program(asked) for host, asked in questions.items()})
         for host, result in results.items():
             answers = re.search(r"^compared (.*)", result.get("stdout", ""), re.M)
             # An error of Python could quote a line of the file.
@@ -169,6 +172,33 @@ class HostFiles:
                 answer, comparisons={it.address: found[it.address] for it in readable if it.host == host}
             )
         return list(by_host.values())
+
+    def _run_programs(self, programs: Mapping[str, bytes]) -> dict[str, Result]:
+        """Run a Python program on each host, and return the results."""
+
+        def run(pythons: Mapping[str, str]) -> dict[str, Result]:
+            # With -I, Python imports nothing from the folder of the login.
+            commands = {host: (f"{python} -I -", programs[host]) for host, python in pythons.items()}
+            return self._run(commands, is_secret=True)
+
+        pythons = {host: self._python_of(host) for host in programs}
+        results = run(pythons)
+        # Ansible's Python may be too old for the program, or be missing in a play that runs no module on the host.
+        failed = [host for host, result in results.items() if result.get("rc") and pythons[host] != _ANY_PYTHON]
+        return {**results, **run(dict.fromkeys(failed, _ANY_PYTHON))}
+
+    def _python_of(self, host: str) -> str:
+        """Return the command with which Ansible starts Python on a host, or else one that searches for it."""
+        try:
+            action, variables = self.login(host)
+            own = variables["ansible_delegated_vars"][host]
+            python = evaluate(action._templar, own.get("ansible_python_interpreter")) or constants.INTERPRETER_PYTHON
+        except Exception:  # noqa: BLE001 - a login that fails is reported by the command that needs it
+            return _ANY_PYTHON
+        if python in _DISCOVERY_MODES:
+            python = variables["ansible_facts"].get("discovered_interpreter_python")
+        # It is not quoted, because older versions of Ansible allow arguments, as in `/usr/bin/env python3`.
+        return str(python or _ANY_PYTHON)
 
     def _run(self, commands: Mapping[str, tuple[str, bytes]], is_secret: bool = False) -> dict[str, Result]:
         """Run a command with its input on each host, and return the results."""

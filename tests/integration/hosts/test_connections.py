@@ -136,3 +136,20 @@ def test_host_that_does_not_answer_under_mitogen_costs_no_other_host_its_edits(w
 
         assert ["\nmaxclients 777" in host.read(FILE) for host in site.hosts] == [True, False, True]
         assert [said.count(f"On {host.name}, ") for host in site.hosts] == [0, 1, 0], said
+
+
+def test_restart_if_needed_uses_ansibles_python_if_the_path_has_no_python3(workspace):
+    with Site(workspace) as site:
+        site.c.run(f"echo 'maxclients 777' >>{FILE}")
+        # On host a, Ansible discovers /usr/bin/python3.11. The others have a Python only where the inventory says.
+        site.a.run("rm /usr/bin/python3")
+        for host in (site.b, site.c):
+            host.run("mkdir /opt/bin; mv /usr/bin/python3.11 /opt/bin/python; rm /usr/bin/python3")
+        replace_in_inventory(site, PYTHON_OF_THE_INVENTORY, "folder=/opt/bin")
+        replace_in_inventory(site, "redis-b ", "redis-b ansible_python_interpreter=/opt/bin/python ")
+        replace_in_inventory(site, "redis-c ", "redis-c ansible_python_interpreter='{{ folder }}/python' ")
+
+        run = site.run(ROLLING, {"rolling_maintenance_tasks": "restart_if_needed"})
+
+        assert (run.succeeded, "python3 is missing" in run.stdout) == (True, False), run.stdout
+        assert setting(site, site.c, "maxclients") == "777"

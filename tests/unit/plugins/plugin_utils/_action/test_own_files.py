@@ -14,15 +14,17 @@ from ansible.playbook.block import Block
 from ansible.playbook.play_context import PlayContext
 from ansible.plugins.action import ActionBase
 from ansible_collections.redis_ha.sentinel.plugins.action.failover import ActionModule
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.host_files import _ANY_PYTHON, HostFiles
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.own_files import OwnFiles
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.pending_edits import NodeFile
 from unit.actions import Started
-from unit.inventory import NoTemplates, site
+from unit.inventory import UNDEFINED, NoTemplates, site
 
 PATH = "/etc/redis/redis.conf"
 FILES = [NodeFile(host, PATH, 7, address=f"{host}:6379") for host in ("stg1", "stg2")]
 COPIED, NO_ROUTE = f"copied {PATH}\n", AnsibleConnectionFailure("no route")
 NO_TTY = "sudo: sorry, you must have a tty to run sudo"
+NOT_FOUND = "sh: 1: python: not found"
 RUNNING = {file.address: {"may_have_set_users": True} for file in FILES}
 UNSAVED = {"differences": [{"name": "maxmemory", "kind": "unsaved", "runs": "2097152", "saved": "0"}]}
 
@@ -34,22 +36,26 @@ def compared(host, **comparison):
 class OwnPlay(Started):
     """A switchover that runs on the controller, in a play over SSH. `answers` has what each call on a host will print or raise."""
 
-    def __init__(self, monkeypatch):
+    def __init__(self, monkeypatch, **host_vars):
         super().__init__(ActionModule, {}, connection="local", become_method="sudo")
         self.task._parent = Block()
         self.task._parent.connection = "ssh"
         self.plugin._templar, self.plugin._play_context = NoTemplates(), PlayContext()
-        self.variables = {**site(monkeypatch), "ansible_play_hosts": ["stg1", "stg2"]}
-        self.answers, self.calls, self.logins = {}, {}, set()
+        self.variables = {**site(monkeypatch, **host_vars), "ansible_play_hosts": ["stg1", "stg2"]}
+        self.answers, self.calls, self.logins, self.pythons = {}, {}, set(), []
 
         def execute(action, command, **_options):
             host, connection = action._task.delegate_to, action._connection
             self.logins.add((connection.transport, connection.become.name))
             self.calls.setdefault(host, []).append((command.partition(" -- ")[2] or "compare").split()[0])
+            if command.endswith(" -I -"):
+                self.pythons.append(command.partition(" | ")[2].removesuffix(" -I -"))
             if isinstance(answer := self.answers[host].pop(0), Exception):
                 raise answer
             if answer == NO_TTY and "-tt" not in connection.get_option("ssh_extra_args"):
                 return {"rc": 1, "stdout": "", "stderr": answer}
+            if answer == NOT_FOUND:
+                return {"rc": 127, "stdout": "", "stderr": answer}
             return {"rc": 0, "stdout": answer, "stderr": ""}
 
         monkeypatch.setattr(ActionBase, "_low_level_execute_command", execute)
@@ -137,3 +143,29 @@ def test_sudo_that_needs_a_terminal_is_given_one(play):
     with play.keeping(stg1=[NO_TTY, COPIED, ""]):
         pass
     assert play.calls["stg1"] == ["keep", "keep", "put_back"]
+
+
+DISCOVERED = {"ansible_facts": {"discovered_interpreter_python": "/found"}}
+
+
+@pytest.mark.parametrize(
+    ("variables", "in_ansible_cfg", "answers", "pythons"),
+    [
+        ({"ansible_python_interpreter": "/own", **DISCOVERED}, "/common", [""], ["/own"]),
+        (DISCOVERED, "/common", [""], ["/common"]),
+        (DISCOVERED, "auto", [""], ["/found"]),
+        ({"ansible_python_interpreter": "auto_silent"}, "/common", [""], [_ANY_PYTHON]),
+        ({"ansible_python_interpreter": UNDEFINED}, "auto", [""], [_ANY_PYTHON]),
+        ({"ansible_python_interpreter": "/own"}, "auto", [NOT_FOUND, ""], ["/own", _ANY_PYTHON]),
+        ({"ansible_python_interpreter": "/own"}, "auto", [NO_ROUTE], ["/own"]),
+        ({}, "auto", [NOT_FOUND], [_ANY_PYTHON]),
+    ],
+)
+def test_comparison_runs_in_ansibles_python_and_searches_for_one_only_if_that_is_unknown_or_fails(
+    monkeypatch, variables, in_ansible_cfg, answers, pythons
+):
+    monkeypatch.setattr(constants, "INTERPRETER_PYTHON", in_ansible_cfg)
+    play = OwnPlay(monkeypatch, stg1=variables)
+    play.answers = {"stg1": list(answers)}
+    HostFiles(play.plugin, play.variables).compare(FILES[:1], RUNNING, writes_note=False)
+    assert play.pythons == pythons
