@@ -10,6 +10,7 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import contextlib
 import gc
 import multiprocessing
 import os
@@ -17,9 +18,13 @@ import signal
 import sys
 import tempfile
 from collections.abc import Mapping
+from pathlib import Path
 from typing import Any, Callable
 
 from ...module_utils._client.background import await_ended_threads
+
+_PROCESS_NAME = "redis_ha_module"
+"""Linux keeps 15 characters of it."""
 
 
 def run_in_fork(
@@ -45,6 +50,9 @@ def run_in_fork(
 
 
 def _become_module(program: bytes, environment: Mapping[str, Any], folder: str, output: int, errors: int) -> None:
+    # With Ansible's name, `killall ansible-playbook` would also hit a module that has paused the writes.
+    with contextlib.suppress(OSError):
+        Path("/proc/self/comm").write_text(_PROCESS_NAME, "ascii")
     signal.signal(signal.SIGINT, signal.default_int_handler)
     signal.signal(signal.SIGTERM, signal.SIG_DFL)
     # The collector must not close a file of the worker, whose descriptor may soon be that of a connection.

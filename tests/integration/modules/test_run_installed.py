@@ -128,18 +128,35 @@ def press_ctrl_c(pid):
     os.killpg(pid, signal.SIGINT)
 
 
+def children_of(pid):
+    return [int(child) for file in Path(f"/proc/{pid}/task").glob("*/children") for child in file.read_text().split()]
+
+
 def kill_with_its_worker(pid):
-    workers = [int(it) for file in Path(f"/proc/{pid}/task").glob("*/children") for it in file.read_text().split()]
-    for each in (pid, *workers):
+    for each in (pid, *children_of(pid)):
         os.kill(each, signal.SIGKILL)
 
 
-@pytest.mark.parametrize("end_ansible", [pytest.param(press_ctrl_c, marks=pytest.mark.ci), kill_with_its_worker])
+def descendants_of(pid):
+    return [found for child in children_of(pid) for found in (child, *descendants_of(child))]
+
+
+def kill_all_of_its_name(pid):
+    """Do what `killall -9` does, but only to the processes of this run."""
+    names = {each: Path(f"/proc/{each}/comm").read_text() for each in (pid, *descendants_of(pid))}
+    for each, name in names.items():
+        if name == names[pid]:
+            os.kill(each, signal.SIGKILL)
+
+
+@pytest.mark.parametrize(
+    "end_ansible", [pytest.param(press_ctrl_c, marks=pytest.mark.ci), kill_with_its_worker, kill_all_of_its_name]
+)
 def test_fork_finishes_its_switchover_if_ansible_ends_while_there_is_no_master(workspace, tmp_path, end_ansible):
-    # Sentinel would repair nothing within the time of this test.
+    # Ansible ends at the demotion, after which Sentinel would repair nothing within the time of this test.
     with (
         Deployment(down_after_ms=600_000) as deployment,
-        CommandFaultProxy(deployment.addresses, "SENTINEL FAILOVER", instead=lambda: end_ansible(run.pid)) as wire,
+        CommandFaultProxy(deployment.addresses, "REPLICAOF", instead=lambda: end_ansible(run.pid)) as wire,
         (tmp_path / "output").open("w") as output,
     ):
         old = deployment.master()
