@@ -53,7 +53,7 @@ SAFE_TO_RETRY = frozenset(
 INSTALL = (
     "Install the package python3-redis (Debian, Ubuntu, Fedora, SUSE; EPEL on RHEL) or py3-redis (Alpine) on the host."
 )
-_REDIS_PY_ERROR_CODES = ("library_missing", "library_too_old")
+REDIS_PY_ERROR_CODES = ("library_missing", "library_too_old")
 _PYTHON_INTERPRETER_VARIABLE = "ansible_python_interpreter"
 _RC_COMMAND_NOT_FOUND = 127
 
@@ -311,7 +311,7 @@ def _why_delegate_unusable(result: Mapping[str, Any]) -> str:
     """Return why a delegate host could not run a module, such as "is unreachable"; an empty string if it could."""
     if result.get("unreachable"):
         return f"is unreachable ({result['msg']})"
-    if result.get("error") in _REDIS_PY_ERROR_CODES:
+    if result.get("error") in REDIS_PY_ERROR_CODES:
         return "cannot import redis-py" if result["error"] == "library_missing" else "has a redis-py that is too old"
     return "lacks the Python interpreter" if result.get("rc") == _RC_COMMAND_NOT_FOUND else ""
 
@@ -341,7 +341,7 @@ def _no_delegate_result(faults: Mapping[str, Mapping[str, Any]]) -> dict[str, An
             "group of the inventory in redis_ha_delegate_to. Then run it again."
         ),
     }
-    result = next((result for result in faults.values() if result.get("error") in _REDIS_PY_ERROR_CODES), unreachable)
+    result = next((result for result in faults.values() if result.get("error") in REDIS_PY_ERROR_CODES), unreachable)
     return {
         **result,
         "msg": f"No host of redis_ha_delegate_to can run the module: {_describe_unusable_delegates(faults)}",

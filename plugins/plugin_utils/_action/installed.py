@@ -22,6 +22,7 @@ from ansible.plugins.action import ActionBase
 
 from ...module_utils._ansible.connection_options import CONNECTION
 from .._guard.variables import evaluate
+from .delegation import REDIS_PY_ERROR_CODES
 from .fork import run_in_fork
 from .inventory_names import NamingAction
 from .progress import ProgressPrinter
@@ -90,6 +91,11 @@ class ModuleAction(NamingAction):
         try:
             self._forks = self._can_fork(task_vars or {})
             result: dict[str, Any] = self._execute_module(module_name=LAUNCHER, task_vars=task_vars)
+            if self._forks and result.get("error") in REDIS_PY_ERROR_CODES:
+                # A fork has the search path and the imports of Ansible's start, and the play may have installed or
+                # upgraded redis-py since. The module has not connected to any server yet.
+                self._forks = False
+                result = self._execute_module(module_name=LAUNCHER, task_vars=task_vars)
         finally:
             self._task.environment, self._forks = before, False
         return result

@@ -11,6 +11,8 @@ import os
 import re
 import signal
 import subprocess
+import sys
+import sysconfig
 from pathlib import Path
 
 import pytest
@@ -122,6 +124,27 @@ def test_module_runs_in_a_fork_only_if_a_new_python_would_be_the_same_and_return
     assert [" EXEC " in it for it in runs] == [False, False, True], output
     assert re.findall(r"ENDED (\w+ \d)", output) == ["sentinel_unreachable 1"] * 3
     assert "hunter2" not in re.sub(r"(?m)^\d+ .*", "", output), "only Ansible's quote of the play may have it"
+
+
+def test_module_finds_redis_py_that_the_play_has_installed_for_the_user(workspace, tmp_path):
+    # Python puts the user's folder on its search path only if that exists at its start.
+    subprocess.run([sys.executable, "-m", "venv", "--without-pip", "--system-site-packages", tmp_path], check=True)
+    packages = Path(sysconfig.get_path("purelib"))
+    for package in packages.iterdir():
+        if not package.name.startswith("redis"):
+            (tmp_path / packages.relative_to(sys.prefix) / package.name).symlink_to(package)
+    of_user = Path(sysconfig.get_path("purelib", "posix_user", {"userbase": tmp_path / "user"}))
+    install = {"copy": {"src": str(packages / "redis"), "dest": f"{of_user}/", "remote_src": True}}
+    ask = {"redis_ha.sentinel.topology_info": {"sentinels": "127.0.0.1:1"}, "register": "ended", "ignore_errors": True}
+    show = {"debug": {"msg": "ENDED {{ ended.error }}"}}
+    play = {"hosts": "localhost", "gather_facts": False, "tasks": [ask, show, install, ask, show]}
+    (workspace.folder / "site.yml").write_text(json.dumps([play]))
+
+    _status, output = workspace.type(
+        f"{tmp_path}/bin/python -m ansible playbook site.yml", PYTHONUSERBASE=str(tmp_path / "user")
+    )
+
+    assert re.findall(r"ENDED (\w+)", output) == ["library_missing", "sentinel_unreachable"], output
 
 
 def press_ctrl_c(pid):
