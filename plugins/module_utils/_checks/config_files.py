@@ -72,13 +72,41 @@ def sentinel_cannot_save(sentinel: Address, error: str) -> Check:
 @CheckSpec(
     "included_users",
     "From Redis 7.0 on, no included file has [a `user` or `loadmodule` line](../guides/redis-conf.md). Seen only "
-    "on the node's own host.",
+    "on the node's own host. On Valkey 8.1.0 and 8.1.1, no password has "
+    "[a character that a rewrite spoils](compatibility.md#redis-and-valkey).",
     before=385,
     codes=("included_users",),
     warns_in_move=True,
     waivable_in_move=True,
 )
 def check_included_users(context: CheckContext) -> list[Check]:
+    found = [*_included_twice(context), *_spoiled_passwords(context)]
+    return found or [
+        ok("no included file that can be read from here has a user or loadmodule line that prevents a restart")
+    ]
+
+
+def _spoiled_passwords(context: CheckContext) -> list[Check]:
+    nodes_by_names: dict[tuple[str, ...], list[Address]] = {}
+    for node in context.nodes:
+        if node.spoiled_by_rewrite:
+            nodes_by_names.setdefault(node.spoiled_by_rewrite, []).append(node.address)
+    return [
+        _failing_start(
+            context,
+            "included_users",
+            f"a CONFIG REWRITE, as in a switchover or failover, spoils {joined(names)} on {joined(nodes)}, because"
+            " Valkey 8.1.0 and 8.1.1 do not escape backslashes and double quotes. After a restart, such a node does not"
+            " start or cannot log in to its master",
+            "Use values without those characters, or upgrade to Valkey 8.1.2 or later. Before a node restarts, check"
+            " those lines in its file, which a failover may have spoiled already. The upgrade's switchover needs the"
+            " waiver, and so do nodes whose files are read-only.",
+        ).about(*nodes)
+        for names, nodes in nodes_by_names.items()
+    ]
+
+
+def _included_twice(context: CheckContext) -> list[Check]:
     return [
         _failing_start(
             context,
@@ -92,7 +120,7 @@ def check_included_users(context: CheckContext) -> list[Check]:
         ).about(node.address)
         for node in context.nodes
         for directive, files in included_twice(node).items()
-    ] or [ok("no included file that can be read from here has a user or loadmodule line that prevents a restart")]
+    ]
 
 
 @CheckSpec(

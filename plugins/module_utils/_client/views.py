@@ -31,8 +31,9 @@ from .._model.replies import (
     parse_watchers,
 )
 from .._model.snapshot import NodeView, SentinelView, is_loopback
-from .._model.versions import needs_direct_hellos
+from .._model.versions import needs_direct_hellos, rewrites_without_escaping
 from .._state.node_state import is_loading
+from .._state.saving import lacks_config_file, needs_escaping
 from .bounded_reads import MAX_ELEMENTS
 from .connection import Client
 from .included_files import included_directives, modules_in_file
@@ -55,6 +56,7 @@ CONFIG_READ = (
     "masteruser",
 )
 """The settings whose values are part of a snapshot. None of them is a secret."""
+_KEY_PASSWORDS = ("tls-key-file-pass", "tls-client-key-file-pass")
 
 NO_SUCH_MASTER = "redis_ha.sentinel:no-such-master"
 """A master name that no deployment has.
@@ -347,6 +349,7 @@ def ask_settings(client: Client, view: NodeView, probe: Mapping[str, tuple[objec
         included=included_directives(view.info) if client.is_local else {},
         module_paths=module_paths,
         modules_in_file=_modules_in_file(client, view) if module_paths and client.is_local else None,
+        spoiled_by_rewrite=_spoiled_by_rewrite(client, view, [master_auth, own_password, *settings]),
         clock_offset_ms=_clock_offset_ms(client)
         if probe and view.compatible_version < (6, 2, 0)
         else view.clock_offset_ms,
@@ -367,6 +370,16 @@ def _modules_in_file(client: Client, view: NodeView) -> tuple[str, ...] | None:
     """Return the modules in a local node's file, unless ``MODULE LOAD`` may have loaded others."""
     (reply,) = client.query_many([("CONFIG", "GET", "enable-module-command")], keep_errors=True)
     return modules_in_file(view.info) if reply == ["enable-module-command", "no"] else None
+
+
+def _spoiled_by_rewrite(client: Client, view: NodeView, settings: Sequence[Any]) -> tuple[str, ...]:
+    """Return the names of the settings that a rewrite would spoil. ``settings`` are replies to ``CONFIG GET``."""
+    if lacks_config_file(view) or not rewrites_without_escaping(view):
+        return ()
+    if any(listener.startswith("name=tls,") for listener in view.info.values()):
+        questions: list[tuple[object, ...]] = [("CONFIG", "GET", name) for name in _KEY_PASSWORDS]
+        settings = [*settings, *client.query_many(questions, keep_errors=True)]
+    return tuple(name for name, value in filter(_is_set, settings) if needs_escaping(name, value))
 
 
 def _clock_offset_ms(client: Client) -> tuple[int, int] | None:

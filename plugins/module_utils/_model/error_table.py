@@ -405,8 +405,8 @@ SECTIONS = (
                 "Follow `remedy`.",
             ),
             "included_users": Row(
-                "An [included file](../guides/redis-conf.md#included-files) defines a user or loads a module, so the "
-                "node could not start again after the switchover.",
+                "An [included file](../guides/redis-conf.md#included-files) defines a user or loads a module, or "
+                "Valkey 8.1 would spoil a password. So the node could not start again after the switchover.",
                 "Follow `remedy`.",
             ),
             "loss_not_accepted": Row(

@@ -122,6 +122,7 @@ class NodeView:
         module_paths: The files of its modules. Redis reports them from 7.0 on.
         modules_in_file: Those that its configuration file named when it started. ``None`` if that is unknown, or if
             the node permits ``MODULE LOAD``.
+        spoiled_by_rewrite: The names of the passwords and other settings that ``CONFIG REWRITE`` would write wrongly.
         is_rewrite_routine: Whether it is a replica that rewrites an append-only file which is known to be complete.
     """
 
@@ -150,6 +151,7 @@ class NodeView:
     included: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     module_paths: tuple[str, ...] = ()
     modules_in_file: tuple[str, ...] | None = None
+    spoiled_by_rewrite: tuple[str, ...] = ()
     is_rewrite_routine: bool = False
 
     @property

@@ -91,6 +91,11 @@ def unknown_format(program: str, replicas: str) -> str:
     )
 
 
+def rewrites_without_escaping(server: Server) -> bool:
+    """Return whether ``CONFIG REWRITE`` puts a value between double quotes without escaping those and backslashes."""
+    return server.product == "valkey" and (8, 1, 0) <= server.version < (8, 1, 2)
+
+
 def has_expiring_fields(server: Server) -> bool:
     """Return whether a Valkey server has hash fields with a TTL, which only Valkey's own RDB format can store."""
     return any(re.search("keys_with_volatile_items=[1-9]", value) for value in server.info.values())

@@ -20,6 +20,7 @@ _MOST_USERS_IN_A_FILE = 200
 FIRST_TO_FAIL_ON_INCLUDED_LINES = (7, 0, 0)
 _PATH_OF_THE_IMAGE = re.compile(r"/modules//[^/]+\.so$")
 """The entry point of the official Redis 8 image passes its modules to ``--loadmodule`` with this double slash."""
+_FITS_BETWEEN_QUOTES = re.compile(r'(?:[^"\\]|\\.)*', re.DOTALL)
 
 
 def lacks_config_file(node: NodeView | None) -> bool:
@@ -43,11 +44,19 @@ def included_twice(node: NodeView) -> Mapping[str, tuple[str, ...]]:
     return node.included if node.compatible_version >= FIRST_TO_FAIL_ON_INCLUDED_LINES else {}
 
 
+def needs_escaping(name: str, value: str) -> bool:
+    """Return whether a node would fail to start, or to log in to its master, if this value were saved unescaped."""
+    if name == "requirepass":
+        # Its line only has to be readable, because the default user's own line or the aclfile overrides it.
+        return not _FITS_BETWEEN_QUOTES.fullmatch(value)
+    return "\\" in value or '"' in value
+
+
 def is_broken_by_rewrite(node: NodeView | None) -> bool:
-    """Return whether a node is known to be unable to start again once ``CONFIG REWRITE`` has replaced its file."""
-    return (
-        node is not None and not lacks_config_file(node) and bool(modules_from_arguments(node) or included_twice(node))
-    )
+    """Return whether a node is known not to start, or not to replicate, once ``CONFIG REWRITE`` has replaced its file."""
+    if node is None or lacks_config_file(node):
+        return False
+    return bool(modules_from_arguments(node) or included_twice(node) or node.spoiled_by_rewrite)
 
 
 def is_slow_to_rewrite(node: NodeView | None) -> bool:
@@ -80,6 +89,8 @@ def with_loadmodule_step(remedy: str, *nodes: NodeView | None) -> str:
 
 def how_to_rewrite(*nodes: NodeView | None) -> str:
     """Return ``CONFIG REWRITE`` for use within a sentence, with a caution if it would keep a node from starting."""
+    if spoiling := [node.address for node in nodes if node and node.spoiled_by_rewrite]:
+        return f"CONFIG REWRITE (on {joined(spoiling)}, edit the file instead, because a rewrite spoils a password)"
     at_risk = [it.address for it in nodes if it and not lacks_config_file(it) and modules_from_arguments(it)]
     if not at_risk:
         return "CONFIG REWRITE"

@@ -17,6 +17,7 @@ import redis
 
 from lab import Deployment, Process, find_server
 from lab.background import BackgroundThread
+from lab.errors import LabError
 from lab.faults.aof_rewrites import is_writing, with_aof, writing_its_first_file
 from lab.runners.modules import run_module
 from lab.runners.remedies import first_printed_command
@@ -309,6 +310,72 @@ def test_no_module_sends_a_rewrite_that_breaks_the_next_start(tmp_path: Path) ->
             (None, True)
         ] * 3
         assert files(deployment) == before
+
+
+def with_password(server: str, password: str) -> Deployment:
+    """Sentinel has a user of its own, because it cannot keep every password in its file either."""
+    lines = [f"requirepass '{password}'", f"masterauth '{password}'", "user sentinel on >plain ~* &* +@all"]
+    logins = ["sentinel auth-user {name} sentinel", "sentinel auth-pass {name} plain"]
+    return Deployment(server, node_config=lines, node_auth=(None, password), sentinel_master_config=logins, **SMALL)
+
+
+@pytest.mark.parametrize("password", ["hunter\\two", 'hunter"two'])
+def test_password_that_valkey_8_1_1_would_spoil_is_refused_and_never_rewritten(password: str) -> None:
+    if find_server("valkey-8.1").version >= (8, 1, 2):
+        pytest.skip("Debian's Valkey has the fix")
+    with with_password("valkey-8.1", password) as deployment:
+        old, new = deployment.nodes()
+        before = old.config_path.read_text()
+        refused = refused_alike(deployment, "included_users", redis_password=password)
+        assert ("masterauth" in refused["msg"], "hunter" in str(refused)) == (True, False)
+
+        moved = switched(deployment, redis_password=password, waivers=["included_users"])
+        assert (f"left out on {old.address}" in str(moved["notes"]), old.config_path.read_text()) == (True, before)
+
+        # The harm is real.
+        old.command("CONFIG", "REWRITE")
+        if '"' in password:
+            with pytest.raises(LabError):
+                old.restart()
+        else:
+            old.restart()
+            assert old.command("CONFIG", "GET", "masterauth")[1] == password.replace("\\t", "\t")
+        assert deployment.master() is new
+
+
+def test_password_with_a_backslash_and_a_quote_survives_a_switchover_on_a_later_valkey() -> None:
+    password = 'hunter\\"two'
+    with with_password("valkey-9.1", password) as deployment:
+        old = deployment.master()
+        switched(deployment, redis_password=password)
+        old.restart()
+        deployment.wait_ready(60)
+
+
+def test_valkey_8_1_1_is_refused_only_for_values_that_a_restart_needs(tmp_path: Path) -> None:
+    if find_server("valkey-8.1").version >= (8, 1, 2):
+        pytest.skip("Debian's Valkey has the fix")
+    certificates = make_certificates(tmp_path)
+    login = {"redis_username": "sentinel", "redis_password": "plain", "tls": True, "ca_certs": str(certificates.ca)}
+    login |= {"client_cert_file": str(certificates.client.cert), "client_key_file": str(certificates.client.key)}
+    lines = ["requirepass 'hunter\\two'", "user sentinel on >plain ~* &* +@all"]
+    lines += ["masteruser sentinel", "masterauth plain"]
+    logins = ["sentinel auth-user {name} sentinel", "sentinel auth-pass {name} plain"]
+    with Deployment(
+        "valkey-8.1",
+        node_config=lines,
+        node_auth=(None, "hunter\\two"),
+        sentinel_master_config=logins,
+        tls=certificates,
+        **SMALL,
+    ) as deployment:
+        old = deployment.master()
+        switched(deployment, **login)
+        old.restart()
+        deployment.wait_ready(60)
+
+        old.command("CONFIG", "SET", "tls-key-file-pass", "hunter\\two")
+        assert f"spoils tls-key-file-pass on {old.address}" in ask(deployment, **login)["msg"]
 
 
 def test_recover_promotes_a_node_with_modules_on_its_command_line_without_rewriting_its_file(tmp_path: Path) -> None:

@@ -25,6 +25,10 @@ FILE = {"loading": "0", "config_file": "/etc/redis.conf"}
 
 OF_THE_IMAGE = ("/usr/local/lib/redis/modules//rejson.so",)
 NO_ARGUMENTS = ("no node with a configuration file is known to get modules on its command line",)
+SPOILS = (
+    "a CONFIG REWRITE, as in a switchover or failover, spoils {}, because Valkey 8.1.0 and 8.1.1 do not escape"
+    " backslashes and double quotes. After a restart, such a node does not start or cannot log in to its master"
+)
 
 
 DOWN = views(master=master_entry(flags=frozenset({"master", "s_down", "o_down"})))
@@ -73,6 +77,20 @@ CASES = [
         before(nodes=nodes(master_node(info=FILE, module_paths=("/usr/lib/redis/modules/rejson.so",)))),
         "ok",
         NO_ARGUMENTS,
+    ),
+    Case(
+        "a rewrite spoils a password",
+        "included_users",
+        before(nodes=nodes(master_node(info=FILE, spoiled_by_rewrite=("masterauth", "requirepass")))),
+        "critical",
+        (SPOILS.format("masterauth, requirepass on 10.0.0.1:6379"),),
+    ),
+    Case(
+        "a rewrite spoils a password in an outage",
+        "included_users",
+        before(DOWN, nodes=nodes(replica_node(R, info=FILE, spoiled_by_rewrite=("masterauth",)))),
+        "warning",
+        (SPOILS.format("masterauth on 10.0.0.2:6379"),),
     ),
     Case(
         "no user is included",
