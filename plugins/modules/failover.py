@@ -333,7 +333,8 @@ write_gap_ms:
   description:
     - How long writes were paused, in milliseconds. This does not include the time that clients take to reconnect.
     - The pause ends when the new master accepts writes, every Sentinel reports it, and the old master has answered the
-      waiting writes. Null if there was no fence, or if the module did not see the pause end.
+      waiting writes. A slow C(CONFIG REWRITE) on the new master is added. Null if there was no fence, or if the module
+      did not see the pause end.
     - If the run needed several attempts, this is the longest pause, and RV(notes) has the others.
   returned: always
   type: float

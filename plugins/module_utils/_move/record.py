@@ -64,6 +64,7 @@ class Record:
         unpaused_at_s: When the old master's ``CLIENT PAUSE`` ended, if it was kept on after the demotion.
         refusal: Why the new master refuses writes, if it did when it was last asked.
         writable_at_s: When a new master that had refused writes was first seen to take them.
+        blocked_s: The beginning and the end of each slow ``CONFIG REWRITE`` on the new master.
         stuck: Why the Sentinels do not replace a new master that has died.
         unseen_remedy: What to do because Sentinels get no answer from the new master. Empty if they do.
         saved: The nodes whose configuration files this run has rewritten.
@@ -112,6 +113,7 @@ class Record:
     unpaused_at_s: float | None = None
     refusal: Outage | None = None
     writable_at_s: float | None = None
+    blocked_s: list[tuple[float, float]] = field(default_factory=list)
     stuck: Outage | None = None
     unseen_remedy: str = ""
     saved: set[Address] = field(default_factory=set)
@@ -263,6 +265,9 @@ class Record:
         if self.refusal is not None:
             self.refusal, self.writable_at_s = None, at_s
 
+    def new_master_blocked(self, since_s: float, until_s: float) -> None:
+        self.blocked_s.append((since_s, until_s))
+
     def leader_stuck(self, outage: Outage | None) -> None:
         self.stuck = outage
 
@@ -403,12 +408,14 @@ class Record:
         """Return how long clients could not write, or ``None`` if that was not measured or writes still fail.
 
         The time runs from stopping writes until every Sentinel reports the new master, that master accepts writes, and
-        the old one is unpaused. After several attempts, the longest pause counts.
+        the old one is unpaused. Slow rewrites of the new master's file after that are added. After several attempts,
+        the longest pause counts.
         """
         if self.fenced_at_s is None or self.agreed_at_s is None or self.refusal or self.stuck:
             return None
         ended_s = max(at_s for at_s in (self.agreed_at_s, self.writable_at_s, self.unpaused_at_s) if at_s is not None)
-        return max(self.earlier_pause_ms, round((ended_s - self.fenced_at_s) * 1000, 1))
+        later_s = sum(until_s - max(since_s, ended_s) for since_s, until_s in self.blocked_s if until_s > ended_s)
+        return max(self.earlier_pause_ms, round((ended_s - self.fenced_at_s + later_s) * 1000, 1))
 
 
 def why_two_masters(other: Address) -> str:

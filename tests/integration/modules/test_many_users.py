@@ -18,6 +18,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.views im
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import parse_address
 
 from lab import Deployment
+from lab.clients.recorder import Recorder
 from lab.runners.modules import run_module
 
 RULES = ("on >one >two ~a:* ~b:* +@read -get", "off nopass allkeys +@all", "on", "on ~* +@all -@dangerous +config|get")
@@ -79,3 +80,20 @@ def test_switchover_with_a_thousand_users_in_redis_conf_leaves_a_master_and_save
         assert (result["outcome"], result["lossless"]) == ("switched", True), result["msg"]
         assert "saving its role may block writes for seconds" in str(result["notes"])
         assert ["\nreplicaof " in it.config_path.read_text() for it in (old, new)] == [True, False]
+
+
+@pytest.mark.timed
+def test_reported_write_pause_includes_the_wait_for_the_new_masters_rewrite() -> None:
+    users = [f"user app{number} on >secret ~app{number}:* +@read +@write" for number in range(2000)]
+    with Deployment("redis-7.0", node_config=users, replicas=1, down_after_ms=60_000) as deployment:
+        sentinels, nodes = deployment.sentinel_addresses, [node.address for node in deployment.nodes()]
+        with Recorder(sentinels, "mymaster", nodes=nodes) as recorder:
+            recorder.wait_for_writes(300)
+            result = run_module("failover", sentinels=sentinels, master_name="mymaster")
+            recorder.wait_for_writes(300)
+            recording = recorder.finish(deployment.master().address)
+    # Sentinel's own promotion has the rewrite in its transaction, and so within the pause anyway.
+    assert (result["outcome"], result["promotion"]) == ("switched", "program"), result["msg"]
+    assert recording.longest_gap_s > 0.5
+    assert result["write_gap_ms"] / 1000 == pytest.approx(recording.longest_gap_s, rel=0.25)
+    assert f"writes paused for {result['write_gap_ms']:g} ms" in result["msg"]

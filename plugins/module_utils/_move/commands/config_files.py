@@ -26,6 +26,8 @@ NOT_REWRITTEN = (
     "rewrite_config is false, so this run has rewritten no node's configuration file:"
     " a node that restarts takes the role that its file has"
 )
+LONGEST_USUAL_REWRITE_S = 0.1
+"""A shorter rewrite cannot be told from a slow network or a busy controller, and clients are still reconnecting."""
 
 
 def may_save(run: Run, address: Address) -> bool:
@@ -51,7 +53,9 @@ def rewrite(run: Run, client: Client, *first: tuple[object, ...], once: bool = F
         return
     record, address = run.record, client.address
     timeout_s = LIST_TIMEOUT_S if is_slow_to_rewrite(run.snapshot.node(address)) else None
+    sent_s = run.clock.now_s()
     refusal = rewrite_config(client, *first, once=once, timeout_s=timeout_s)
+    _record_blocked_writes(run, address, sent_s)
     if refusal is None:
         record.file_rewritten()
     elif has_no_file(refusal):
@@ -60,6 +64,17 @@ def rewrite(run: Run, client: Client, *first: tuple[object, ...], once: bool = F
         record.rewrite_refused(address, refusal.message)
         return
     record.now_saved(address)
+
+
+def _record_blocked_writes(run: Run, address: Address, sent_s: float) -> None:
+    """Count a slow rewrite that has just ended on the new master as a part of the write pause.
+
+    A node serves no client while it rewrites its file, which takes long with many users or on a busy disk.
+    """
+    ended_s = run.clock.now_s() - run.round_trips.new_master_ms / 1000
+    is_slow = ended_s - sent_s > LONGEST_USUAL_REWRITE_S
+    if is_slow and run.record.moved and run.same_now(address, run.record.new_master):
+        run.record.new_master_blocked(sent_s, ended_s)
 
 
 def save_role(run: Run, address: Address) -> None:

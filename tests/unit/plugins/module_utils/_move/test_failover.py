@@ -69,6 +69,17 @@ def test_reported_write_gap_matches_simulated_write_outage() -> None:
     assert result["write_gap_ms"] == pytest.approx(world.writes_refused_s * 1000, abs=10)
 
 
+@pytest.mark.parametrize(("node", "rewrite_s", "added_ms"), [(R, 0.4, 400), (R, 0.05, 0), (OM, 0.4, 0)])
+def test_write_gap_includes_only_a_slow_rewrite_of_the_new_master(
+    node: Address, rewrite_s: float, added_ms: int
+) -> None:
+    world = World(3)
+    world.faults.append(Fault("split", "CONFIG REWRITE", node, alone=True, delay_s=rewrite_s))
+    result = run(world)
+    assert (result["outcome"], result["new_master"]) == ("switched", R.as_result())
+    assert result["write_gap_ms"] == pytest.approx(run(World(3))["write_gap_ms"] + added_ms, abs=5)
+
+
 @pytest.mark.parametrize("target", [R, S])
 def test_the_named_target_is_promoted_and_the_priorities_are_restored(target: Address) -> None:
     world = World(2)
