@@ -40,6 +40,7 @@ from ..plugin_utils._roles.failover.results import TaskResults
 from ..plugin_utils._roles.history import table
 from ..plugin_utils._roles.history_file import read_text
 from ..plugin_utils._roles.rolling import moves, plan, state_file, stop
+from ..plugin_utils._roles.rolling.plan_input import PlanInput
 from ..plugin_utils._terminal.checks import check_lines
 from ..plugin_utils._terminal.moves import drain_lines, failover_lines
 from ..plugin_utils._terminal.status import topology_lines
@@ -89,7 +90,7 @@ INPUT_KEYS: dict[str, Collection[str]] = {
         "task_file",
     ),
     "rolling_give_back": moves.Failback.__annotations__,
-    "rolling_plan": plan.PlanInput.__annotations__,
+    "rolling_plan": PlanInput.__annotations__,
 }
 """The decisions whose input is a dictionary in a role's vars/main.yml, and the keys that it must have."""
 

@@ -6,7 +6,8 @@
 Pure. This module is private to the collection redis_ha.sentinel.
 """
 
-from typing import Collection, Iterator, List, NamedTuple, Optional, Sequence
+from enum import Enum
+from typing import Collection, Iterator, List, NamedTuple, Optional, Sequence, Set
 
 from .._model.no_log import is_masked
 from .._model.settings_table import DEFAULTS
@@ -61,6 +62,11 @@ class State(NamedTuple):
     settings: Optional[Values] = None
     users: Optional[Values] = None
     is_partial: bool = False
+
+    @property
+    def is_whole(self) -> bool:
+        """Whether it knows every line, so that even a deleted one shows."""
+        return self.settings is not None and not self.is_partial and self.users is not None
 
     def of(self, name: str) -> Optional[Values]:
         """Return the part that knows about a name."""
@@ -138,31 +144,51 @@ def state_of(lines: Sequence[Line], options: Collection[str], node: Node, salt: 
     return State(salt, settings, users)
 
 
-def agrees(name: str, saved: Values, running: Values) -> Optional[bool]:
-    """Return whether the node runs what its files say; ``None`` if that cannot be told."""
+class Agreement(Enum):
+    """Whether a node runs the value that its files have."""
+
+    SAME = "same"
+    DIFFERENT = "different"
+    NOT_KNOWN = "not known"
+
+
+class _Line(Enum):
+    """What has happened to a setting's line since the last known state."""
+
+    KEPT = "kept"
+    EDITED = "edited"
+    NOT_KNOWN = "not known"
+
+
+def agreement(name: str, saved: Values, running: Values) -> Agreement:
+    """Return whether the node runs what its files say."""
     value, runs = saved.get(name), running.get(name)
-    if name.startswith(USER) and f"{USER}default" in running:
+    has_told_users = f"{USER}default" in running
+    if name.startswith(USER) and has_told_users:
         value, runs = value or "", runs or ""
-    if name.startswith(RULES) and f"{USER}default" in running and None in (value, runs):
+    if name.startswith(RULES) and has_told_users and None in (value, runs):
         # The user's login tells that difference.
-        return True
+        return Agreement.SAME
     if value is None and runs == "":
         # A rewrite leaves out an empty value, because it is the default.
-        return True
+        return Agreement.SAME
     if value is None or runs is None or is_masked(runs):
-        return None
-    if value != runs and name.startswith(RULES):
-        return False if _differ_for_sure(value.split(), runs.split()) else None
-    return value == runs
+        return Agreement.NOT_KNOWN
+    if value == runs:
+        return Agreement.SAME
+    if name.startswith(RULES) and not _differ_for_sure(value.split(), runs.split()):
+        return Agreement.NOT_KNOWN
+    return Agreement.DIFFERENT
 
 
 def _differ_for_sure(saved: Sequence[str], running: Sequence[str]) -> bool:
     """A node rewords the categories, channels and selectors of a user, but not its keys and its single commands."""
-    changed = set(saved) ^ set(running)
-    if any(it.startswith(("(", "%")) for it in (*saved, *running)):
+    rules = (*saved, *running)
+    if any(rule.startswith(("(", "%")) for rule in rules):
         return False
-    has_categories = any(it[1:2] == "@" and it != "+@all" for it in (*saved, *running))
-    return any(it.startswith("~" if has_categories else ("~", "+", "-")) for it in changed)
+    has_categories = any(rule[1:2] == "@" and rule != "+@all" for rule in rules)
+    reliable_signs = "~" if has_categories else ("~", "+", "-")
+    return any(rule.startswith(reliable_signs) for rule in set(saved) ^ set(running))
 
 
 def compare(
@@ -177,44 +203,79 @@ def compare(
         known: The last known state of the files.
         rewritten: The node's own rewrite of its file, if there is one. It shows which values are not the defaults.
     """
-    saved, now = values_after_restart(lines, options, node), state_of(lines, options, node, known.salt)
-    not_default = {name for name, _words in rewritten if name in node.values} - {*saved, "dir", "pidfile"}
-    # A node lowers maxclients to what the system allows.
-    wanted, runs = (it.get("maxclients", "") for it in (saved, node.values))
-    lowered = "maxclients" if runs == node.most_clients and wanted.isdecimal() and int(wanted) > int(runs) else ""
-    named = {name for name, _words in lines}
-    ignored = set(_OF_THE_UNIT).intersection(options)
+    sides = _Sides(lines, options, node, known, rewritten)
+    names = {*sides.saved, *node.values, *(known.settings or ()), *(known.users or ())}
     found = []
-    for name in sorted({*saved, *node.values, *(known.settings or ()), *(known.users or ())} - ignored):
-        before, after = known.of(name), now.of(name) or {}
-        is_edited = None if before is None else any(before.get(it) != after.get(it) for it in (name, f"--{name}"))
-        is_same = False if name in not_default else None if name == lowered else agrees(name, saved, node.values)
-        directive = name.partition(" ")[0]
-        if directive in options:
-            is_news = is_edited or (is_edited is None and is_same is False)
-            kind = OVERRIDDEN if is_news and not is_same and directive in named else ""
-        elif name in _OF_THE_UNIT:
-            kind = PENDING if is_edited and not is_same else ""
-        else:
-            kind = "" if is_same or name.startswith("--") else _kind(name, is_edited, is_same, saved, node, known)
-        found += [Difference(name, kind, *_shown(name, node.values.get(name), saved.get(name)))] if kind else []
+    for name in sorted(names):
+        kind = sides.kind(name)
+        if kind:
+            found.append(Difference(name, kind, *_shown(name, node.values.get(name), sides.saved.get(name))))
     return found
 
 
-def _kind(
-    name: str, is_edited: Optional[bool], is_same: Optional[bool], saved: Values, node: Node, known: State
-) -> str:
-    """Return the kind of a setting for which the node is not seen to run the files' value; empty if it has none."""
-    may_be_set = is_same is False and (node.may_have_set_users if is_of_user(name) else node.may_have_set)
-    runs = node.values.get(name, "")
-    if is_edited is None:
-        return UNKNOWN if may_be_set else PENDING if is_same is False else ""
-    if is_edited:
-        before = (known.of(name) or {}).get(name)
-        # If the node runs neither the old value nor the new one, both sides have changed.
-        runs_old_value = before in (None, fingerprint(known.salt, runs)) or name.startswith(RULES)
-        return UNKNOWN if may_be_set and not runs_old_value else PENDING
-    return UNSAVED if may_be_set else ""
+class _Sides:
+    """The three sides of a comparison: the files, the node, and the last known state."""
+
+    def __init__(
+        self, lines: Sequence[Line], options: Collection[str], node: Node, known: State, rewritten: Sequence[Line]
+    ) -> None:
+        self.options, self.node, self.known = options, node, known
+        self.saved = values_after_restart(lines, options, node)
+        self.now = state_of(lines, options, node, known.salt)
+        self.in_files = {name for name, _words in lines}
+        in_rewrite = {name for name, _words in rewritten if name in node.values}
+        self.only_in_rewrite = in_rewrite - {*self.saved, "dir", "pidfile"}
+
+    def kind(self, name: str) -> str:
+        """Return the kind of difference that a setting has; empty if it has none."""
+        node_side, line = self._agreement(name), self._line(name)
+        directive = name.partition(" ")[0]
+        if node_side is Agreement.SAME or name.startswith("--"):
+            return ""
+        if name in _OF_THE_UNIT:
+            return PENDING if line is _Line.EDITED and name not in self.options else ""
+        if directive in self.options:
+            may_be_edit = line is _Line.NOT_KNOWN and node_side is Agreement.DIFFERENT
+            is_news = line is _Line.EDITED or may_be_edit
+            return OVERRIDDEN if is_news and directive in self.in_files else ""
+        return self._changed_side(name, line, is_different=node_side is Agreement.DIFFERENT)
+
+    def _agreement(self, name: str) -> Agreement:
+        if name in self.only_in_rewrite:
+            return Agreement.DIFFERENT
+        if name == "maxclients" and self._has_lowered_maxclients():
+            return Agreement.NOT_KNOWN
+        return agreement(name, self.saved, self.node.values)
+
+    def _has_lowered_maxclients(self) -> bool:
+        """A node lowers ``maxclients`` to what the system allows."""
+        wanted, runs = self.saved.get("maxclients", ""), self.node.values.get("maxclients", "")
+        return runs == self.node.most_clients and wanted.isdecimal() and int(wanted) > int(runs)
+
+    def _line(self, name: str) -> _Line:
+        before, after = self.known.of(name), self.now.of(name) or {}
+        if before is None:
+            return _Line.NOT_KNOWN
+        is_edited = any(before.get(key) != after.get(key) for key in (name, f"--{name}"))
+        return _Line.EDITED if is_edited else _Line.KEPT
+
+    def _changed_side(self, name: str, line: _Line, is_different: bool) -> str:
+        """Return the kind of a setting for which the node is not seen to run the files' value."""
+        has_been_sent = self.node.may_have_set_users if is_of_user(name) else self.node.may_have_set
+        may_be_unsaved = is_different and has_been_sent
+        if line is _Line.KEPT:
+            return UNSAVED if may_be_unsaved else ""
+        if line is _Line.EDITED:
+            # If the node runs neither the old value nor the new one, both sides have changed.
+            return UNKNOWN if may_be_unsaved and not self._runs_old_value(name) else PENDING
+        if may_be_unsaved:
+            return UNKNOWN
+        return PENDING if is_different else ""
+
+    def _runs_old_value(self, name: str) -> bool:
+        old = (self.known.of(name) or {}).get(name)
+        runs = fingerprint(self.known.salt, self.node.values.get(name, ""))
+        return old in (None, runs) or name.startswith(RULES)
 
 
 def learned(
@@ -225,19 +286,39 @@ def learned(
     ``now`` is the state of the files, and ``saved`` their values. If the comparison has seen that the file
     ``is_rewritten``, it has found every deleted line.
     """
-    edited = {is_of_user(it.name) for it in found if it.kind != UNSAVED}
-    verdicts = {name: agrees(name, saved, node.values) for name in {*saved, *filter(is_of_user, node.values)}}
-    # A node shows all its users, so none can be deleted unseen.
-    are_users_known = known.users is not None or all(it for name, it in verdicts.items() if is_of_user(name))
-    users = now.users if are_users_known and True not in edited else known.users
-    is_whole = known.settings is not None and not known.is_partial
-    # A rewrite keeps a rename-command, but no other line that the node does not report.
-    unseen = [name for name, it in verdicts.items() if it is None and name != "rename-command" and not is_of_user(name)]
-    unseen += [it for it in _OF_THE_UNIT if verdicts.get(it) is False and f"--{it}" not in (now.settings or ())]
-    if False not in edited and (is_whole or (is_rewritten and not unseen)):
+    edited = {difference.name for difference in found if difference.kind != UNSAVED}
+    users = _learned_users(known, now, saved, node, edited)
+    has_edited_setting = not all(map(is_of_user, edited))
+    was_whole = known.settings is not None and not known.is_partial
+    is_whole = was_whole or (is_rewritten and not _has_unseen_line(now, saved, node))
+    if is_whole and not has_edited_setting:
         return State(now.salt, now.settings, users)
-    running = {name: it for name, it in (now.settings or {}).items() if verdicts.get(name)}
-    return State(now.salt, {**(known.settings or {}), **running}, users, not is_whole)
+    settings = dict(known.settings or {})
+    for name, digest in (now.settings or {}).items():
+        if name in saved and agreement(name, saved, node.values) is Agreement.SAME:
+            settings[name] = digest
+    return State(now.salt, settings, users, is_partial=not was_whole)
+
+
+def _learned_users(known: State, now: State, saved: Values, node: Node, edited: Set[str]) -> Optional[Values]:
+    if any(map(is_of_user, edited)):
+        return known.users
+    # A node shows all its users, so none can be deleted unseen.
+    names = filter(is_of_user, {*saved, *node.values})
+    runs_saved_users = all(agreement(name, saved, node.values) is Agreement.SAME for name in names)
+    return now.users if known.users is not None or runs_saved_users else None
+
+
+def _has_unseen_line(now: State, saved: Values, node: Node) -> bool:
+    """Return whether the files have a line that a rewrite may erase, and that the node is not seen to run."""
+    for name in saved:
+        node_side = agreement(name, saved, node.values)
+        # A rewrite keeps a rename-command, but no other line that the node does not report.
+        if node_side is Agreement.NOT_KNOWN and name != "rename-command" and not is_of_user(name):
+            return True
+        if node_side is Agreement.DIFFERENT and name in _OF_THE_UNIT and f"--{name}" not in (now.settings or ()):
+            return True
+    return False
 
 
 def _shown(name: str, *values: Optional[str]) -> List[str]:
@@ -266,5 +347,5 @@ def sentinel_edits(lines: Sequence[Line], running: Values) -> List[Difference]:
             saved.update({f"{words[1]} {option}": it for option, it in {**usual, "quorum": words[-1]}.items()})
         else:
             saved[f"{words[1]} {words[0].lower()}"] = words[2]
-    edited = (name for name in running if agrees(name, saved, running) is False)
+    edited = (name for name in running if agreement(name, saved, running) is Agreement.DIFFERENT)
     return [Difference(name, PENDING, running[name], saved[name]) for name in edited]

@@ -6,9 +6,9 @@
 Pure. This module is private to the collection redis_ha.sentinel.
 """
 
-from typing import Any, Dict, List, Mapping
+from typing import Any, Dict, List, Mapping, Set
 
-from .comparison import OTHER_LINES, Node, agrees
+from .comparison import OTHER_LINES, Agreement, Node, agreement
 from .directives import DISABLED, HASH, USER, Values, fingerprint
 
 RESUME, RENEW, SET_ASIDE = "resume", "renew", "set_aside"
@@ -50,15 +50,27 @@ def judge(copied: Values, saved: Values, node: Node, may_be_rewrite: bool, then:
     """
     now = circumstances(copied, node, salt)
     then = then or now
-    # A rewrite leaves out an empty value, but no rename-command.
+    differed = set(then["differing"])
+    # A rewrite leaves out an empty value, so a missing one counts as empty.
     changed = {name for name in {*copied, *saved} if copied.get(name, "") != saved.get(name, "")} - {OTHER_LINES}
-    deleted = [it for it in changed if it not in saved and (node.values.get(it) or it == "rename-command")]
-    edited = [
-        it for it in saved if not agrees(it, saved, node.values) and (it in node.values or saved[it] != copied.get(it))
-    ]
-    newly_saved = {it for it in changed if it in copied or it.startswith(USER)} - set(then["differing"])
-    if may_be_rewrite and then["running"] == now["running"] and not (deleted or edited or newly_saved):
+    edited = _edited_since(copied, saved, node)
+    has_deleted_line = any(_is_kept_by_rewrite(name, node) for name in changed.difference(saved))
+    has_newly_saved_value = any(name in copied or name.startswith(USER) for name in changed - differed)
+    is_node_unchanged = then["running"] == now["running"]
+    is_only_rewritten = may_be_rewrite and not (edited or has_deleted_line or has_newly_saved_value)
+    if is_node_unchanged and is_only_rewritten:
         return RESUME
-    pending = (it for it in changed - {"dir", "pidfile"} if it in then["differing"] or it not in copied)
-    is_erased = any(it not in edited for it in pending) or copied.get(OTHER_LINES) not in (None, saved.get(OTHER_LINES))
-    return SET_ASIDE if is_erased else RENEW
+    pending = {name for name in changed - {"dir", "pidfile"} if name in differed or name not in copied}
+    has_lost_other_lines = copied.get(OTHER_LINES) not in (None, saved.get(OTHER_LINES))
+    return SET_ASIDE if pending - edited or has_lost_other_lines else RENEW
+
+
+def _is_kept_by_rewrite(name: str, node: Node) -> bool:
+    return bool(node.values.get(name)) or name == "rename-command"
+
+
+def _edited_since(copied: Values, saved: Values, node: Node) -> Set[str]:
+    """Return the settings of the file that a rewrite would not have written so."""
+    not_running = {name for name in saved if agreement(name, saved, node.values) is not Agreement.SAME}
+    # Of a line that the node does not report, only the copy shows whether it is new.
+    return {name for name in not_running if name in node.values or saved[name] != copied.get(name)}

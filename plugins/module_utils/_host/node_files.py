@@ -16,6 +16,7 @@ from typing import Any, Dict, List, Mapping, NamedTuple, Optional, Sequence, Tup
 from .._model.settings_table import canonical_name
 from .comparison import (
     UNSAVED,
+    Difference,
     Node,
     State,
     compare,
@@ -58,6 +59,11 @@ class Launch(NamedTuple):
     def options(self) -> List[str]:
         return [canonical_name(it.lower()) for it in re.findall(r"(?<!\S)--([\w-]+)", self.command)]
 
+    @property
+    def has_command_line(self) -> bool:
+        """Whether ``command`` shows every option. A wrapper or a variable may add some."""
+        return ".conf" in self.command and "$" not in self.command
+
 
 def compare_files(machine: Machine, questions: Sequence[Mapping[str, Any]]) -> Dict[str, Dict[str, Any]]:
     """Return the comparison of each server, by its address. ``HostFiles.compare`` on the controller asks the questions."""
@@ -95,6 +101,37 @@ def _launch(machine: Machine, processes: Processes, units: Units, asked: Mapping
     return Launch(process.pid, "", unit.get("ExecStart", ""), [it for it in paths if "ExecStart=" in machine.read(it)])
 
 
+class _Result(NamedTuple):
+    """A comparison's ``differences``, the files' ``saved`` values and their state ``now``, and what is ``known`` after it."""
+
+    differences: List[Difference]
+    saved: Values
+    now: State
+    known: State
+
+
+def _is_as_known(files: Files, result: _Result) -> bool:
+    """Return whether redis.conf is in its last known state. The users of an aclfile are not part of it."""
+    has_known_users = bool(files.acl_paths) or result.known.users == result.now.users
+    return has_known_users and not result.known.is_partial and result.known.settings == result.now.settings
+
+
+def _has_unsaved_line(files: Files, differences: Sequence[Difference]) -> bool:
+    """Return whether a rewrite would save an unsaved value. It saves no user of an aclfile."""
+    names = [difference.name for difference in differences if difference.kind == UNSAVED]
+    return any(not (files.acl_paths and is_of_user(name)) for name in names)
+
+
+def _saved_master(lines: Sequence[Line]) -> str:
+    words = next((words for name, words in reversed(lines) if name == "replicaof"), [])
+    is_address = len(words) == 2 and words[1].isdecimal()
+    return ":".join(words) if is_address else ""
+
+
+def _ignores_requirepass(lines: Sequence[Line], changed: Sequence[str]) -> bool:
+    return sets_default_user(lines) and "requirepass" in changed and f"{USER}default" not in changed
+
+
 class _NodeFiles:
     """A node's redis.conf, with its copy and its note."""
 
@@ -112,42 +149,48 @@ class _NodeFiles:
         self.salt = self.note.get("salt") or os.urandom(16).hex()
 
     def answer(self, asked: Mapping[str, Any]) -> Dict[str, Any]:
+        """Return the fields of the controller's ``Comparison``, and write the note if that is asked for."""
         verdict = self._judge_copy() if asked["has_left_copy"] else ""
-        source = self.copy if asked["of_copy"] or verdict == RESUME else self.file
+        is_of_copy = asked["of_copy"] or verdict == RESUME
+        source = self.copy if is_of_copy else self.file
         files = read_files(self.machine, source, lambda path: self.launch.root + path, self.folder)
-        unread = [it for it in (*files.paths, *files.acl_paths) if not self.machine.may(it, os.R_OK)]
-        if unread:
+        if not all(self.machine.may(path, os.R_OK) for path in (*files.paths, *files.acl_paths)):
             return {"verdict": verdict, "fault": "an included file or its aclfile cannot be read"}
-        lines, options = self._resolved(files.lines), self.launch.options
-        now = state_of(lines, options, self.node, self.salt)
-        known = self._known(files, now)
-        text = self.machine.read(self.file)
-        rewritten = parse(text) if source == self.copy and text != self.machine.read(source) else []
-        differences = compare(lines, options, self.node, known, rewritten)
-        saved = values_after_restart(lines, options, self.node)
-        state = learned(known, now, saved, self.node, differences, bool(rewritten))
-        changed = [it.name for it in differences]
+        files = files._replace(lines=self._resolved(files.lines))
+        result = self._compare(files, self._rewritten_lines() if is_of_copy else [])
+        changed = [difference.name for difference in result.differences]
         shadowed = self._shadowed(source, files, changed)
-        unsaved = [it for it in differences if it.kind == UNSAVED and not (files.acl_paths and is_of_user(it.name))]
-        changed_s = self._vouched_s(files, bool(unsaved))
+        has_unsaved = _has_unsaved_line(files, result.differences)
+        changed_s = self._vouched_s(files, has_unsaved)
+        may_be_edited_back = has_unsaved and changed_s is None
         if asked["writes_note"]:
-            self._write_note(state, source, sorted({*shadowed, *self._settings_of(files.included)}), changed_s)
-        is_as_known = state == (now._replace(users=state.users) if files.acl_paths else now)
-        sets_default = sets_default_user(lines)
-        role = next((words for name, words in reversed(lines) if name == "replicaof"), [])
+            self._write_note(result.known, source, sorted({*shadowed, *self._settings_of(files.included)}), changed_s)
         return {
             "verdict": verdict,
-            "knows_every_edit": not (state.settings is None or state.is_partial or state.users is None),
-            "saved_master": ":".join(role) if len(role) == 2 and role[1].isdecimal() else "",
-            "ignores_requirepass": sets_default and "requirepass" in changed and f"{USER}default" not in changed,
+            "differences": [difference._asdict() for difference in result.differences],
+            "knows_every_edit": result.known.is_whole,
+            "is_unedited": _is_as_known(files, result) and not may_be_edited_back,
+            "saved_master": _saved_master(files.lines),
             "has_included_role": any(name == "replicaof" for name, _words in files.included),
-            "differences": [it._asdict() for it in differences],
-            "is_unedited": is_as_known and not (unsaved and changed_s is None),
-            "may_rewrite": self._may_rewrite(saved, files),
+            "ignores_requirepass": _ignores_requirepass(files.lines, changed),
+            "may_rewrite": self._may_rewrite(result.saved, files),
             "has_aclfile": bool(files.acl_paths),
-            "has_command_line": ".conf" in self.launch.command and "$" not in self.launch.command,
+            "has_command_line": self.launch.has_command_line,
             "shadowed": shadowed,
         }
+
+    def _compare(self, files: Files, rewritten: Sequence[Line]) -> _Result:
+        lines, options = files.lines, self.launch.options
+        now = state_of(lines, options, self.node, self.salt)
+        known = self._known(files, now)
+        differences = compare(lines, options, self.node, known, rewritten)
+        saved = values_after_restart(lines, options, self.node)
+        return _Result(differences, saved, now, learned(known, now, saved, self.node, differences, bool(rewritten)))
+
+    def _rewritten_lines(self) -> List[Line]:
+        """Return the lines of the file if the node has rewritten it since it was copied."""
+        text = self.machine.read(self.file)
+        return [] if text == self.machine.read(self.copy) else parse(text)
 
     def _resolved(self, lines: Sequence[Line]) -> List[Line]:
         """Spell ``dir`` as the node reports it."""

@@ -33,25 +33,59 @@ def with_due_hosts(
     """
     # A host that an earlier run has left alone is judged anew.
     record = replace(record, hosts=(*record.hosts, *record.skipped), skipped=())
-    revised, again = _with_changes(record, looks, answers, record.done if keeps_done else ())
-    asked = {host: it for host, it in looks.items() if host in record.hosts and host not in record.in_hand}
-    due = {host: why_due(it) for host, it in asked.items() if it.has_asked_packages}
-    due |= {host: why_restart(*_restarted(it, answers, host)) for host, it in asked.items() if it.kind.compares}
-    # Where the host has told, that counts. Only otherwise does a changed rolling_packages repeat a finished host.
-    again = {host: why for host, why in again.items() if due.get(host, _NOT_KNOWN) == _NOT_KNOWN}
-    again |= {host: due[host] for host in record.done if due.get(host, "") not in ("", _NOT_KNOWN, _STOPPED)}
-    done = [host for host in record.done if host not in again]
-    left = [host for host in record.hosts if host not in done]
-    # Somebody may have stopped that server on purpose. It is started only so that another host can go down.
-    is_idle = all(due.get(host) in ("", _STOPPED) for host in left)
-    skipped = [host for host in left if is_idle or due.get(host) == ""]
-    reasons = [(host, f"is maintained again, because {why}") for host, why in again.items()]
-    reasons += [(host, f"is due, because {why}") for host, why in due.items() if host not in (*record.done, *skipped)]
-    idle = f"is left alone, because {OFFERS_NOTHING if kind_of(record.maintenance).installs else 'it is up to date'}"
-    reasons += [(host, f"{idle}, but {due[host]}" if due[host] else idle) for host in skipped]
-    hosts = tuple(host for host in record.hosts if host not in skipped)
-    lines = [f"{abridged(them)}: {reason}" for reason, them in grouped(reasons).items()]
-    return replace(revised, hosts=hosts, done=tuple(done), skipped=tuple(skipped)), lines
+    revised, changes = _with_changes(record, looks, answers, record.done if keeps_done else ())
+    due = _reasons_by_host(record, looks, answers)
+    repeated = _hosts_to_repeat(record.done, changes, due)
+    done = [host for host in record.done if host not in repeated]
+    skipped = _hosts_to_skip([host for host in record.hosts if host not in done], due)
+    hosts = [host for host in record.hosts if host not in skipped]
+    revised = replace(revised, hosts=tuple(hosts), done=tuple(done), skipped=tuple(skipped))
+    newly_due = {host: why for host, why in due.items() if host not in (*record.done, *skipped)}
+    return revised, _lines(revised, repeated, newly_due, due)
+
+
+def _reasons_by_host(record: Record, looks: Mapping[str, Look], answers: Sequence[Answer]) -> dict[str, str]:
+    """Return why each host that was asked is due. The reason is empty if the host is up to date."""
+    reasons = {}
+    for host, look in looks.items():
+        if host not in record.hosts or host in record.in_hand:
+            continue
+        if look.kind.compares:
+            reasons[host] = why_restart(*_restarted(look, answers, host))
+        elif look.has_asked_packages:
+            reasons[host] = why_due(look)
+    return reasons
+
+
+def _hosts_to_repeat(done: Sequence[str], changes: Mapping[str, str], due: Mapping[str, str]) -> dict[str, str]:
+    """Return the finished hosts that are maintained again, each with its reason.
+
+    If a host has shown whether it is up to date, that counts. Only otherwise do the ``changes`` of its tasks.
+    """
+    repeated = {host: why for host, why in changes.items() if due.get(host, _NOT_KNOWN) == _NOT_KNOWN}
+    for host in done:
+        if due.get(host, "") not in ("", _NOT_KNOWN, _STOPPED):
+            repeated[host] = due[host]
+    return repeated
+
+
+def _hosts_to_skip(left: Sequence[str], due: Mapping[str, str]) -> list[str]:
+    # Somebody may have stopped a server on purpose. It is started only so that another host can go down.
+    if all(due.get(host) in ("", _STOPPED) for host in left):
+        return list(left)
+    return [host for host in left if due.get(host) == ""]
+
+
+def _lines(
+    record: Record, repeated: Mapping[str, str], newly_due: Mapping[str, str], due: Mapping[str, str]
+) -> list[str]:
+    reasons = [(host, f"is maintained again, because {why}") for host, why in repeated.items()]
+    reasons += [(host, f"is due, because {why}") for host, why in newly_due.items()]
+    why_idle = OFFERS_NOTHING if kind_of(record.maintenance).installs else "it is up to date"
+    for host in record.skipped:
+        caveat = f", but {due[host]}" if due[host] else ""
+        reasons.append((host, f"is left alone, because {why_idle}{caveat}"))
+    return [f"{abridged(hosts)}: {reason}" for reason, hosts in grouped(reasons).items()]
 
 
 def why_due(look: Look) -> str:

@@ -8,8 +8,9 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from dataclasses import asdict, dataclass, replace
+import functools
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import asdict, dataclass, field, replace
 from typing import Any
 
 from ....module_utils._input import addresses
@@ -17,11 +18,11 @@ from ....module_utils._input.times import time_s
 from ....module_utils._model.abridged import abridged
 from ....module_utils._model.condition import Condition
 from ....module_utils._model.deliberate import MAY_BE_DELIBERATE
-from ....module_utils._model.wording import NODE, PLURALS, counted, without_servers
-from ..._common.host_match import LookUp, host_part, no_dns
+from ....module_utils._model.wording import counted
+from ..._common.host_match import LookUp, no_dns
 from ..._common.results import OF_A_SWITCHOVER, Result
-from ..._records.health import Health, MasterView, root_causes
-from ..._records.parser import Names, parse
+from ..._records.health import Health
+from ..._records.parser import parse
 from ..checks import CURED_BY_A_MOVE
 from ..differences import erased_sentinel_edits, restart_lines
 from ..kinds import READY_MADE, kind_of
@@ -39,7 +40,7 @@ from .edits import (
     unsaved_role_warnings,
     with_mounts,
 )
-from .groups import MasterGroup, RefusalError, Sentinel, cordoned_hosts, read_groups, with_stopped_sentinels
+from .groups import MasterGroup, Node, RefusalError, Sentinel, cordoned_hosts, read_groups, with_stopped_sentinels
 from .inventory import (
     hosts_found_indirectly,
     limit_warnings,
@@ -48,9 +49,21 @@ from .inventory import (
     wanted_hosts,
     warn_of_unmatched_sentinels,
 )
-from .look import Look, Server
+from .look import Server
 from .losses import seen_by_plan, seen_from_hosts
+from .obstacles import (
+    after_deadline,
+    as_if_healthy,
+    as_refusal,
+    by_address,
+    existing_cordons,
+    failed_prechecks,
+    held_nodes,
+    once_matched,
+    outside_limit,
+)
 from .order import batches, shared_machine_obstacles
+from .plan_input import PlanInput
 from .plan_text import plan_lines, summary
 from .readiness import failed_save_warnings, judge_hosts
 from .refused_writes import MIN_REPLICAS, refused_writes
@@ -81,169 +94,287 @@ A maintenance may continue in next week's window.
 """
 
 
-@dataclass(frozen=True)
-class PlanInput:
-    """The options of the role rolling, and the topology and checks gathered before the first host is maintained.
+@dataclass
+class Plan:
+    """The result of the plan, which the role registers as ``rolling_plan``.
 
     Attributes:
-        wanted: The option ``hosts``.
-        selected: The hosts of ``--limit``; none without a limit.
-        hosts: Inventory host -> its addresses.
-        shared: Inventory host -> its ``ansible_host``, if that is the address of another host.
-        missing: A sentence for each task file that was not found.
-        sentinels: The Sentinels as the operator has named them.
-        looks: What each host to maintain has shown.
-        state: The text of the state file.
-        job_folders: The folders that AWX deletes with the job; none outside AWX.
-        failure: Why the Sentinels could not be queried; empty if they could.
-        health: The pre-check of each master.
-        answers: What each host has shown about its servers' files.
+        refusal: Every obstacle; empty if the run may begin.
+        wanted: The hosts to maintain. ``hosts`` also has those whose files a switchover rewrites.
+        digests: The state file's key of that name.
+        servers: Host -> the servers about which it is asked. ``files`` has their files, until those are compared.
+        unmatched_pids: The PIDs of the Sentinels that match no inventory host.
+        batches: The hosts that go down together, in their ``order``. ``serial`` has the size of each batch.
+        interrupted: The hosts at which an interrupted run has left a switchover or a copy of a file.
+        sound: The masters whose pre-check has found nothing to repair.
+        edits: The fields of ``Edits``.
+        wrong_roles: The files whose ``replicaof`` a real run corrects.
+        lines: What the plan prints. ``summary`` is the headline of a dry run, and ``notes`` end every summary.
+        state: The first content of the state file. With ``keeps_state_file``, it is not stored.
+        resolved: Host -> its addresses, if DNS or ``address_map`` has added one.
     """
 
-    maintenance: str
-    wanted: Names
-    selected: Names
-    serial: int
-    min_replicas: int
-    give_back: bool
-    cordon: bool
-    rewrite_config: bool
-    resume: bool
-    resume_with_new_hosts: bool
-    waivers: Names
-    not_after: str
-    now: str
-    hosts: Mapping[str, tuple[str, ...]]
-    shared: Mapping[str, tuple[str, ...]]
-    groups: Result
-    missing: tuple[str, ...]
-    sentinels: object
-    address_map: object
-    state: object
-    state_path: str
-    has_state_file: bool
-    lacks_state_folder: bool
-    job_folders: tuple[str, ...]
-    looks: Mapping[str, Look]
-    masters: Mapping[str, MasterView]
-    failure: str
-    health: tuple[Health, ...]
-    answers: tuple[Answer, ...]
+    refusal: str = ""
+    wanted: list[str] = field(default_factory=list)
+    hosts: list[str] = field(default_factory=list)
+    digests: dict[str, str] = field(default_factory=dict)
+    servers: dict[str, list[dict[str, Any]]] = field(default_factory=dict)
+    files: list[dict[str, Any]] = field(default_factory=list)
+    sentinels: list[str] = field(default_factory=list)
+    unmatched_pids: list[str] = field(default_factory=list)
+    batches: list[list[str]] = field(default_factory=list)
+    order: list[str] = field(default_factory=list)
+    serial: list[int] = field(default_factory=lambda: [1])
+    interrupted: list[str] = field(default_factory=list)
+    sound: list[str] = field(default_factory=list)
+    edits: dict[str, Any] = field(default_factory=dict)
+    wrong_roles: list[dict[str, Any]] = field(default_factory=list)
+    lines: list[str] = field(default_factory=list)
+    summary: str = ""
+    notes: list[str] = field(default_factory=list)
+    state: dict[str, Any] = field(default_factory=dict)
+    keeps_state_file: bool = False
+    resolved: dict[str, list[str]] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class _Start:
+    """Where the run starts from.
+
+    Attributes:
+        inputs: The plan's input, with the ``resolved`` addresses.
+        groups: The masters.
+        record: The state, with only the hosts that are due.
+        repairs: The hosts that come first, so that their replicas can take over again.
+        lines: What the plan says about the state file, and why each host is due.
+    """
+
+    inputs: PlanInput
+    groups: list[MasterGroup]
+    resolved: Mapping[str, tuple[str, ...]]
+    record: Record
+    is_resumed: bool
+    repairs: list[Repair]
+    lines: list[str]
+
+    @functools.cached_property
+    def left(self) -> list[str]:
+        """The hosts that are still to be maintained."""
+        return [host for host in self.record.hosts if host not in self.record.done]
+
+    @functools.cached_property
+    def cordoned(self) -> list[str]:
+        """The hosts with a cordon that this maintenance would lift."""
+        return cordoned_hosts(self.groups, self.left if self.inputs.cordon else self.record.cordoned)
+
+    @functools.cached_property
+    def visited(self) -> list[str]:
+        """The hosts to maintain, and the others whose files a switchover rewrites."""
+        within_limit = self.inputs.selected or self.inputs.hosts
+        fellows = [host for host in _rewritten_hosts(self.groups, self.record) if host in within_limit]
+        return list(dict.fromkeys([*self.record.hosts, *fellows]))
+
+    @functools.cached_property
+    def mounts(self) -> dict[str, Mount]:
+        """The files of the servers in containers. Of a node that is down, only the state file knows."""
+        down = {node.address for group in self.groups for node in group.nodes if not node.process.pid}
+        stored = {address: parse(Mount, mount) for address, mount in self.record.mounts.items() if address in down}
+        return stored | find_mounts(self.inputs.looks.values())
+
+    @functools.cached_property
+    def mounted_groups(self) -> list[MasterGroup]:
+        """The masters, with the paths at which the hosts have the nodes' files."""
+        return with_mounts(self.groups, self.mounts)
+
+    @functools.cached_property
+    def nodes(self) -> list[Node]:
+        return [node for group in self.mounted_groups for node in group.nodes]
+
+    @functools.cached_property
+    def answers(self) -> list[Answer]:
+        """What each host has shown about its files, and whether the user's own tasks maintain it."""
+        looks = self.inputs.looks
+        own = [host for host in self.record.hosts if looks.get(host, self.inputs).maintenance not in READY_MADE]
+        return [replace(answer, has_own_tasks=answer.item.host in own) for answer in self.inputs.answers]
+
+    def answers_of(self, hosts: Collection[str]) -> list[Answer]:
+        return [answer for answer in self.answers if answer.item.host in hosts]
 
 
 def plan(results: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
-    """Plan a rolling maintenance from the role's options and checks in ``results``.
+    """Plan a rolling maintenance from the role's options and checks in ``results``. Return the fields of ``Plan``."""
+    return vars(_plan(parse(PlanInput, results), look_up))
 
-    Return the hosts in batches that go down together and the initial content of the state file, or a ``refusal`` with
-    every obstacle.
-    """
-    inputs = parse(PlanInput, results)
-    nothing: dict[str, Any] = {"refusal": "", "batches": [], "order": [], "serial": [1], "lines": [], "state": {}}
-    nothing |= {"hosts": [], "files": [], "notes": [], "wrong_roles": [], "keeps_state_file": False}
+
+def _plan(inputs: PlanInput, look_up: LookUp) -> Plan:
     if inputs.failure:
-        return {**nothing, "refusal": inputs.failure}
-    obstacles = [*inputs.missing, *([] if inputs.maintenance else [_NO_MAINTENANCE])]
+        return Plan(refusal=inputs.failure)
+    obstacles = list(inputs.missing)
+    if not inputs.maintenance:
+        obstacles.append(_NO_MAINTENANCE)
     try:
-        inputs, groups, wanted, resolved = _match_hosts(inputs, look_up)
-        record, is_resumed = _starting_record(inputs, wanted, groups)
-        description = _state_file_lines(inputs, record, is_resumed)
+        start = _find_start(inputs, look_up)
     except RefusalError as refusal:
         # A state file is compared with the maintenance, so without one that comparison says nothing.
-        is_void = isinstance(refusal, StateFileError) and not inputs.maintenance
-        return {**nothing, "refusal": _refusal([*obstacles, "" if is_void else explain(refusal, inputs.state_path)])}
-    record, again = with_due_hosts(record, inputs.looks, inputs.answers, inputs.resume_with_new_hosts)
-    wanted = list(record.hosts)
-    repairs = plan_repairs(groups, inputs.health, inputs.waivers, wanted)
-    record = reopen_hosts(record, repairs)
-    left = [host for host in wanted if host not in record.done]
-    cordoned = cordoned_hosts(groups, left if inputs.cordon else record.cordoned)
-    order, unsafe = _remaining_batches(inputs, groups, record, cordoned, repairs)
-    doomed, doubts = judge_hosts(inputs.looks, groups, left, inputs.waivers, bool(record.in_hand))
-    fellows = [host for host in _rewritten_hosts(groups, record) if host in (inputs.selected or inputs.hosts)]
-    visited = list(dict.fromkeys([*wanted, *fellows]))
-    nothing |= {"wanted": wanted, "digests": dict(record.digests)}
-    nothing |= {"hosts": visited, "servers": _servers(groups, visited, record)}
-    down = {node.address for group in groups for node in group.nodes if not node.process.pid}
-    mounts = {address: parse(Mount, it) for address, it in record.mounts.items() if address in down}
-    mounts |= find_mounts(inputs.looks.values())
-    groups = with_mounts(groups, mounts)
-    nodes = [node for group in groups for node in group.nodes]
-    answering = [host for host, look in inputs.looks.items() if look.has_answered]
-    files = [*files_of(nodes, visited), *sentinel_files(groups, answering, mounts)]
-    # Every task of the run carries the finished plan.
-    nothing["files"] = [] if inputs.answers else list(map(asdict, files))
-    nothing["sentinels"] = sentinels = sorted({sentinel.address for group in groups for sentinel in group.sentinels})
-    nothing["unmatched_pids"] = [str(it.process.pid) for group in groups for it in group.sentinels if not it.host]
-    obstacles += [_after_deadline(inputs), _outside_limit(left, inputs.selected or left)]
-    obstacles += ["" if is_resumed else _existing_cordons(cordoned), *_held_nodes(inputs), *unsafe, *doomed]
-    obstacles += hidden_losses(groups, inputs.health, inputs.waivers, left)
-    obstacles += lasting_doubts(inputs.looks, inputs.answers, set(left) - set(record.in_hand))
+        if inputs.maintenance or not isinstance(refusal, StateFileError):
+            obstacles.append(explain(refusal, inputs.state_path))
+        return Plan(refusal=as_refusal(obstacles))
+    order, unsafe = _remaining_batches(start.inputs, start.groups, start.record, start.cordoned, start.repairs)
+    doomed, doubts = judge_hosts(inputs.looks, start.groups, start.left, inputs.waivers, bool(start.record.in_hand))
+    obstacles += [*_obstacles_of_the_run(start), *unsafe, *doomed, *_obstacles_of_the_nodes(start)]
     if any(obstacles):
-        return {**nothing, "refusal": _refusal(obstacles)}
-    if inputs.lacks_state_folder:
-        doubts.append(f"A real run cannot write the state file {inputs.state_path}. Create its folder.")
-    if any(inputs.state_path.startswith(f"{it.rstrip('/')}/") for it in inputs.job_folders):
-        doubts.append(
-            f"AWX may delete the state file {inputs.state_path} with this job, and then a stopped run cannot resume. Set "
-            "rolling_state_file to a path that is exposed to isolated jobs (docs/guides/awx.md#keep-reports-and-state)."
-        )
-    in_turn = [host for batch in order for host in batch]
-    own = [host for host in wanted if inputs.looks.get(host, inputs).maintenance not in READY_MADE]
-    answers = [replace(it, has_own_tasks=it.item.host in own) for it in inputs.answers]
-    unsaved_roles = unsaved_role_warnings(groups, answers, in_turn, inputs.rewrite_config)
-    edits, edit_lines = survey(answers, visited, wanted)
-    record = replace(
-        with_differences(with_looks(record, inputs.looks), answers, ()),
-        is_open=True,
-        mounts={address: asdict(mount) for address, mount in mounts.items()},
-        # What an interrupted run's watcher has seen is not known.
-        has_unsure_roles=record.has_unsure_roles or record.is_drained,
-        saving=seen_by_plan(record.saving, seen_from_hosts(nodes, answers), _begun(groups, record)),
-        sentinels=tuple(sentinels),
-        asked_sentinels=_normalize_sentinels(inputs.sentinels),
-        down_servers=() if in_turn else _down_servers(inputs),
-        blocked_before=_list_blocked_before(inputs, groups, record),
-    )
-    edit_lines += left_out(groups, visited, left)
-    edit_lines += erased_sentinel_edits(it for it in answers if it.item.host not in (*in_turn, *record.done))
-    refused = refused_writes(inputs.masters, [group.restored(record.in_hand) for group in groups], in_turn)
-    warnings = [f"Warning: {refused}"] if refused else []
-    warnings += [*warn_of_unmatched_sentinels(groups), *(repair.warning for repair in repairs)]
-    warnings += [f"Warning: {obstacle}" for obstacle in shared_machine_obstacles(groups, in_turn)]
-    doubts += [*unsaved_roles, *shadowed_edits(answers), *failed_save_warnings(inputs.masters, groups, in_turn)]
-    doubts += limit_warnings(groups, in_turn, inputs.selected)
-    compared = [
-        it for it in answers if it.item.host in (*wanted, *record.skipped) and kind_of(inputs.maintenance).compares
+        return replace(_questions(start), refusal=as_refusal(obstacles))
+    return _accepted(start, order, doubts)
+
+
+def _find_start(inputs: PlanInput, look_up: LookUp) -> _Start:
+    """Match the hosts, read the state file, and leave out the hosts that are not due.
+
+    Raises:
+        RefusalError: The inventory does not fit the servers, or the state file stands in the way.
+    """
+    inputs, groups, wanted, resolved = _match_hosts(inputs, look_up)
+    record, is_resumed = _starting_record(inputs, wanted, groups)
+    of_state_file = _state_file_lines(inputs, record, is_resumed)
+    record, of_hosts = with_due_hosts(record, inputs.looks, inputs.answers, inputs.resume_with_new_hosts)
+    repairs = plan_repairs(groups, inputs.health, inputs.waivers, record.hosts)
+    record = reopen_hosts(record, repairs)
+    return _Start(inputs, groups, resolved, record, is_resumed, repairs, [*of_state_file, *of_hosts])
+
+
+def _obstacles_of_the_run(start: _Start) -> list[str]:
+    inputs = start.inputs
+    obstacles = [after_deadline(inputs), outside_limit(start.left, inputs.selected or start.left)]
+    if not start.is_resumed:
+        obstacles.append(existing_cordons(start.cordoned))
+    return [*obstacles, *held_nodes(inputs)]
+
+
+def _obstacles_of_the_nodes(start: _Start) -> list[str]:
+    inputs = start.inputs
+    not_begun = set(start.left) - set(start.record.in_hand)
+    return [
+        *hidden_losses(start.groups, inputs.health, inputs.waivers, start.left),
+        *lasting_doubts(inputs.looks, inputs.answers, not_begun),
     ]
+
+
+def _questions(start: _Start) -> Plan:
+    """Return the part of the plan that says what to ask the hosts. Even a refused run asks, to list every obstacle."""
+    sentinels = [sentinel for group in start.groups for sentinel in group.sentinels]
+    files = []
+    # Every task of the run carries the finished plan, which has no more use for the files.
+    if not start.inputs.answers:
+        answering = [host for host, look in start.inputs.looks.items() if look.has_answered]
+        files = [*files_of(start.nodes, start.visited), *sentinel_files(start.groups, answering, start.mounts)]
+    return Plan(
+        wanted=list(start.record.hosts),
+        hosts=start.visited,
+        digests=dict(start.record.digests),
+        servers=_servers(start.groups, start.visited, start.record),
+        files=list(map(asdict, files)),
+        sentinels=_sentinel_addresses(start.groups),
+        unmatched_pids=[str(sentinel.process.pid) for sentinel in sentinels if not sentinel.host],
+    )
+
+
+def _sentinel_addresses(groups: Sequence[MasterGroup]) -> list[str]:
+    return sorted({sentinel.address for group in groups for sentinel in group.sentinels})
+
+
+def _accepted(start: _Start, order: list[list[str]], of_hosts: Sequence[str]) -> Plan:
+    """Return the plan of a run that nothing refuses. ``of_hosts`` has the doubts from the look at the hosts."""
+    inputs, groups = start.inputs, start.mounted_groups
+    in_turn = [host for batch in order for host in batch]
+    record = _opened_record(start, in_turn)
+    edits, edit_lines = survey(start.answers, start.visited, record.hosts)
+    compared = start.answers_of((*record.hosts, *record.skipped)) if kind_of(inputs.maintenance).compares else []
     to_correct, of_roles = wrong_roles(groups, compared, inputs.hosts, inputs.rewrite_config)
-    doubts += of_roles
+    doubts = [*of_hosts, *_state_file_doubts(inputs), *_doubts(start, in_turn), *of_roles]
+    warnings = _warnings(start, in_turn)
     outsiders = [] if inputs.wanted else _outside_the_inventory(groups)
-    return {
-        **nothing,
-        "notes": [*doubts, *outsiders],
-        "sound": [it.item for it in inputs.health if _is_sound(it)],
-        "edits": {**edits, "mounts": record.mounts},
-        "interrupted": order[0] if order and (record.pending or edits["are_copied"]) else [],
-        "wrong_roles": list(map(asdict, to_correct)),
-        "batches": order,
-        "order": in_turn,
-        "serial": [len(batch) for batch in order] or [1],
-        "summary": " ".join([summary(groups, in_turn, inputs.looks, inputs.give_back), *warnings]),
-        "lines": [
-            *description,
-            *again,
+    untouched = [answer for answer in start.answers if answer.item.host not in (*in_turn, *record.done)]
+    is_interrupted = order and (record.pending or edits["are_copied"])
+    is_idle = not (start.is_resumed or record.hosts)
+    return replace(
+        _questions(start),
+        batches=order,
+        order=in_turn,
+        serial=[len(batch) for batch in order] or [1],
+        interrupted=order[0] if is_interrupted else [],
+        sound=[health.item for health in inputs.health if _is_sound(health)],
+        edits={**edits, "mounts": record.mounts},
+        wrong_roles=list(map(asdict, to_correct)),
+        lines=[
+            *start.lines,
             *plan_lines(groups, order, record, inputs.looks, inputs.give_back),
-            *restart_lines(it for it in answers if it.item.host in (*in_turn, *record.skipped)),
+            *restart_lines(start.answers_of((*in_turn, *record.skipped))),
             *outsiders,
             *warnings,
             *(f"Warning: {doubt}" for doubt in doubts),
             *edit_lines,
+            *left_out(groups, start.visited, start.left),
+            *erased_sentinel_edits(untouched),
         ],
-        "state": record.as_result(),
+        summary=" ".join([summary(groups, in_turn, inputs.looks, inputs.give_back), *warnings]),
+        notes=[*doubts, *outsiders],
+        state=record.as_result(),
         # A later failback needs the record of the last maintenance, which a run without work must not replace.
-        "keeps_state_file": not (is_resumed or record.hosts) and bool(read_record(inputs.state).hosts),
-        "resolved": {host: list(addresses) for host, addresses in resolved.items()},
-    }
+        keeps_state_file=is_idle and bool(read_record(inputs.state).hosts),
+        resolved={host: list(addresses) for host, addresses in start.resolved.items()},
+    )
+
+
+def _opened_record(start: _Start, in_turn: Sequence[str]) -> Record:
+    """Return the state with what the plan has seen, which a resumed run may be unable to see again."""
+    inputs, record = start.inputs, start.record
+    return replace(
+        with_differences(with_looks(record, inputs.looks), start.answers, ()),
+        is_open=True,
+        mounts={address: asdict(mount) for address, mount in start.mounts.items()},
+        # What an interrupted run's watcher has seen is not known.
+        has_unsure_roles=record.has_unsure_roles or record.is_drained,
+        saving=seen_by_plan(record.saving, seen_from_hosts(start.nodes, start.answers), _begun(start.groups, record)),
+        sentinels=tuple(_sentinel_addresses(start.groups)),
+        asked_sentinels=_normalize_sentinels(inputs.sentinels),
+        down_servers=() if in_turn else _down_servers(inputs),
+        blocked_before=_list_blocked_before(inputs, start.groups, record),
+    )
+
+
+def _warnings(start: _Start, in_turn: Sequence[str]) -> list[str]:
+    """Return the warnings about the deployment, which the headline of a dry run repeats."""
+    restored = [group.restored(start.record.in_hand) for group in start.groups]
+    warnings = []
+    if refused := refused_writes(start.inputs.masters, restored, in_turn):
+        warnings.append(f"Warning: {refused}")
+    warnings += warn_of_unmatched_sentinels(start.groups)
+    warnings += [repair.warning for repair in start.repairs]
+    warnings += [f"Warning: {obstacle}" for obstacle in shared_machine_obstacles(start.groups, in_turn)]
+    return warnings
+
+
+def _doubts(start: _Start, in_turn: Sequence[str]) -> list[str]:
+    """Return the warnings about the nodes, which the summary of a real run repeats."""
+    inputs, groups = start.inputs, start.mounted_groups
+    return [
+        *unsaved_role_warnings(groups, start.answers, in_turn, inputs.rewrite_config),
+        *shadowed_edits(start.answers),
+        *failed_save_warnings(inputs.masters, groups, in_turn),
+        *limit_warnings(groups, in_turn, inputs.selected),
+    ]
+
+
+def _state_file_doubts(inputs: PlanInput) -> list[str]:
+    doubts = []
+    if inputs.lacks_state_folder:
+        doubts.append(f"A real run cannot write the state file {inputs.state_path}. Create its folder.")
+    if any(inputs.state_path.startswith(f"{folder.rstrip('/')}/") for folder in inputs.job_folders):
+        doubts.append(
+            f"AWX may delete the state file {inputs.state_path} with this job, and then a stopped run cannot resume. Set "
+            "rolling_state_file to a path that is exposed to isolated jobs (docs/guides/awx.md#keep-reports-and-state)."
+        )
+    return doubts
 
 
 def _down_servers(inputs: PlanInput) -> tuple[str, ...]:
@@ -256,11 +387,6 @@ def _down_servers(inputs: PlanInput) -> tuple[str, ...]:
 def _is_sound(health: Health) -> bool:
     findings = (*health.problems, *health.of_status("warning"))
     return bool(health.checks) and all(it.name in MAY_BE_DELIBERATE for it in findings)
-
-
-def _refusal(obstacles: Sequence[str]) -> str:
-    """Return the message that lists all that the operator must change, each on a line."""
-    return "\n".join(dict.fromkeys(filter(None, obstacles))) + " Nothing was done."
 
 
 def _match_hosts(
@@ -282,38 +408,9 @@ def _match_hosts(
         return inputs, groups, wanted_hosts(inputs.wanted, named, inventory, groups), resolved
     except RefusalError as refusal:
         # No inventory helps a deployment on one machine.
-        unmatched = "" if one_machine_obstacle(_by_address(inputs)) else str(refusal)
-        unhealthy = _unhealthy(inputs.health, [*inputs.waivers, *CURED_BY_A_MOVE], {})
-        raise RefusalError("\n".join(filter(None, [unmatched, unhealthy, *_once_matched(inputs)]))) from None
-
-
-def _as_if_healthy(
-    inputs: PlanInput, hosts: Mapping[str, Sequence[str]], named: Sequence[str] = ()
-) -> list[MasterGroup]:
-    """Return the masters as if every server answered and was in sync, so that only lasting obstacles are left.
-
-    A node that cannot be identified counts too. A master without replicas is left out, because a failed look may have
-    missed them.
-    """
-    views = {
-        name: replace(view, nodes=tuple(replace(row, foreign=False) for row in view.nodes))
-        for name, view in inputs.masters.items()
-    }
-    groups = read_groups(views, hosts, named, inputs.shared, waivers=inputs.waivers)
-    return [group.restored([*hosts, ""]) for group in groups if group.master and group.nodes[1:]]
-
-
-def _by_address(inputs: PlanInput) -> list[MasterGroup]:
-    """Return the masters as if they were healthy, and each address of a node were a host of the inventory."""
-    addresses = {host_part(row.address) for view in inputs.masters.values() for row in view.nodes}
-    return _as_if_healthy(inputs, {address: [address] for address in addresses})
-
-
-def _once_matched(inputs: PlanInput) -> list[str]:
-    """Return why hosts could not be taken down even if the inventory had all of them."""
-    groups = _by_address(inputs)
-    hosts = sorted({node.host for group in groups for node in group.nodes})
-    return takedown_obstacles(groups, hosts, inputs.min_replicas)
+        unmatched = "" if one_machine_obstacle(by_address(inputs)) else str(refusal)
+        unhealthy = failed_prechecks(inputs.health, [*inputs.waivers, *CURED_BY_A_MOVE], {})
+        raise RefusalError("\n".join(filter(None, [unmatched, unhealthy, *once_matched(inputs)]))) from None
 
 
 def _servers(groups: Sequence[MasterGroup], hosts: Sequence[str], record: Record) -> dict[str, list[dict[str, Any]]]:
@@ -399,7 +496,7 @@ def _remaining_batches(
     }
     excused |= {repair.group.name: repair.checks for repair in repairs}
     excused |= {it.name: [*excused.get(it.name, ()), *OF_A_SWITCHOVER] for it in groups if not _moves(it, record)}
-    unhealthy = _unhealthy(health, [*inputs.waivers, *CURED_BY_A_MOVE], excused)
+    unhealthy = failed_prechecks(health, [*inputs.waivers, *CURED_BY_A_MOVE], excused)
     restored = [
         group.restored(in_hand, moving.get(group.name, "")) for group in with_stopped_sentinels(groups, in_hand)
     ]
@@ -408,12 +505,12 @@ def _remaining_batches(
     first = [host for repair in repairs for host in repair.hosts] or cordoned
     later = batches(restored, others, max(1, inputs.serial), inputs.min_replicas, first)
     # What follows from a failed check is no obstacle of its own.
-    healed = _as_if_healthy(inputs, inputs.hosts, record.hosts) if unhealthy else restored
+    healed = as_if_healthy(inputs, inputs.hosts, record.hosts) if unhealthy else restored
     obstacles = [unhealthy, *takedown_obstacles(healed, others, inputs.min_replicas)]
     if any(obstacles[1:]) and not all(
         node.host for group in groups for node in group.nodes if group.touched_by(others)
     ):
-        obstacles += _once_matched(inputs)
+        obstacles += once_matched(inputs)
     if MIN_REPLICAS not in inputs.waivers and (refused := refused_writes(inputs.masters, healed, others)):
         obstacles.append(f"{refused} To accept that, add {MIN_REPLICAS} to waivers.")
     return [in_hand, *later] if in_hand else later, obstacles
@@ -427,26 +524,6 @@ def _outside_the_inventory(groups: Sequence[MasterGroup]) -> list[str]:
     """Name the Sentinels without a known host. One that uses a second address of a host may be restarted anyway."""
     unmatched = abridged(sorted({it.address for group in groups for it in group.sentinels if not it.host}))
     return [f"The run may miss Sentinels that match no inventory host: {unmatched}."] if unmatched else []
-
-
-def _outside_limit(hosts: Sequence[str], selected: Sequence[str]) -> str:
-    outside = abridged(host for host in hosts if host not in selected)
-    return outside and (
-        f"--limit leaves out {outside}, which this run would maintain. "
-        "Widen the limit, or set rolling_hosts to hosts within the limit."
-    )
-
-
-def _existing_cordons(cordoned: Sequence[str]) -> str:
-    """Refuse a new maintenance if hosts are already ``cordoned``, that is, marked so that their nodes avoid promotion.
-
-    The run would remove that mark afterwards, although somebody else has set it.
-    """
-    hosts = ", ".join(cordoned)
-    return hosts and (
-        f"rolling_cordon would lift the existing cordon on {hosts}. Leave such hosts out of rolling_hosts, or lift "
-        "their cordon with the module cordon."
-    )
 
 
 def _state_file_lines(inputs: PlanInput, record: Record, is_resumed: bool) -> list[str]:
@@ -474,55 +551,3 @@ def _state_file_lines(inputs: PlanInput, record: Record, is_resumed: bool) -> li
 def _format_age(seconds: float) -> str:
     size, unit = next((span for span in ((86_400, "day"), (3600, "hour")) if seconds >= 2 * span[0]), (60, "minute"))
     return counted(round(max(seconds, 0) / size), unit)
-
-
-def too_late(not_after: str, now: str) -> str:
-    """Return an error message if the deadline ``not_after`` has passed; otherwise empty.
-
-    Both times are ISO 8601 in UTC, and compare as strings.
-    """
-    return f"it is past not_after ({not_after})" if not_after and now >= not_after else ""
-
-
-def _after_deadline(inputs: PlanInput) -> str:
-    why = too_late(inputs.not_after, inputs.now)
-    return why and f"This run maintains no host: {why}."
-
-
-def _held_nodes(inputs: PlanInput) -> list[str]:
-    """Refuse the maintenance if an earlier ``recover`` has kept a node from replicating to preserve the node's data.
-
-    A restart may lose that data, and the wait for the node to sync would never succeed.
-    """
-    found = (check for health in inputs.health for check in health.of_status("warning") if check.name == "no_hold")
-    return [f"{check.detail}. {check.remedy}" for check in found if check.name not in inputs.waivers]
-
-
-def _unhealthy(health: Sequence[Health], waivers: Sequence[str], excused: Mapping[str, Sequence[str]]) -> str:
-    """Refuse the maintenance if a check of any master has failed and is not waived.
-
-    A cause that several masters share is named once.
-
-    Args:
-        health: The results of health_check.
-        waivers: The checks that are waived.
-        excused: For each master, further checks that may fail.
-    """
-    causes: dict[str, tuple[str, list[str]]] = {}
-    remedies: dict[str, str] = {}
-    for result in health:
-        waived = [*waivers, *excused.get(result.item, ())]
-        for text in failed_checks(result, waived):
-            # One login serves all masters, so it is refused by the nodes of each.
-            fault = without_servers(text) if text.startswith(f"master_role: {PLURALS[NODE]} ") else text
-            causes.setdefault(fault, (text, []))[1].append(result.item)
-        remedies.update({check.detail: check.remedy for check in result.unwaived(waived) if check.remedy})
-    failed = "; ".join(f"{abridged(names)}: {text}" for text, names in causes.values())
-    return failed and " ".join([f"The pre-check failed: {failed}.", *dict.fromkeys(remedies.values())])
-
-
-def failed_checks(health: Health, waivers: Sequence[str]) -> list[str]:
-    """Return ``name: detail`` for each failed check that is not waived, or the reason why the checks could not run."""
-    if "checks" not in health.raw:
-        return [health.reason]
-    return [f"{check.name}: {check.detail}" for check in root_causes(health.unwaived(waivers))]

@@ -20,7 +20,7 @@ from ..._records.switchover import Drain
 from .batch import plan_takedown
 from .comparisons import take_stock
 from .moves import finishing_drains, with_results
-from .plan import too_late
+from .obstacles import too_late
 from .state_file import Record
 from .turn import Turn
 from .waits import await_aof

@@ -20,7 +20,7 @@ from ..kinds import kind_of
 from . import watch
 from .aof import Files, timeout_message, unfinished_files, waiting_line
 from .batch import plan_takedown
-from .plan import failed_checks
+from .obstacles import failed_checks
 from .takedown import replaced_sentinels
 from .turn import Turn
 
