@@ -27,7 +27,7 @@ from ..plugin_utils._common.results import DEFERRED, Result
 from ..plugin_utils._records.health import Topology
 from ..plugin_utils._records.parser import parse, require_keys
 from ..plugin_utils._roles.kinds import kind_of
-from ..plugin_utils._roles.pending_edits import NO_MASTER, Answer, NodeFile, failures
+from ..plugin_utils._roles.pending_edits import NO_MASTER, Answer, NodeFile, failures, start_faults
 from ..plugin_utils._roles.rolling.batch import Batch
 from ..plugin_utils._roles.rolling.restart import Restart
 from ..plugin_utils._roles.rolling.steps import Steps
@@ -118,10 +118,7 @@ class ActionModule(UpgradeAction):
 
     def _plan(self) -> dict[str, Any]:
         """Look at the nodes' files, and show and return the plan. Record its start if nothing has to come first."""
-        asked = {**self.value_of("__rolling_asked"), **self.value_of("__rolling_looks"), "answers": []}
-        # Only the look at the hosts has shown which files are mounted into containers.
-        seen = self._reach_files("look_at_files", decide(asked, "rolling_plan"))
-        plan = json.loads(json.dumps(decide({**asked, **seen}, "rolling_plan")))
+        plan = json.loads(json.dumps(self._make_plan()))
         lines = [printable(line) for line in plan["lines"]]
         self.terminal.show_lines(lines)
         is_ready = not (plan["refusal"] or self.guard["approval"]["is_needed"] or plan["wrong_roles"])
@@ -129,6 +126,24 @@ class ActionModule(UpgradeAction):
         if is_stored and (failure := self.store_state(plan["state"])):
             return {"failed": True, "msg": failure}
         return {**plan, "msg": lines, "is_ready": is_ready}
+
+    def _make_plan(self) -> dict[str, Any]:
+        """Plan again with each answer of the hosts, because each plan tells what to ask them next."""
+        asked = {**self.value_of("__rolling_asked"), **self.value_of("__rolling_looks")}
+        asked |= {"answers": [], "running": {}, "start_faults": {}}
+        # Only the look at the hosts has shown which files are mounted into containers.
+        plan = decide(asked, "rolling_plan")
+        files = [parse(NodeFile, file) for file in plan["files"]]
+        if not files:
+            return plan
+        running = self._topology(plan["sentinels"], files).running
+        # Without a note, an edit of the user's first tasks would look like an unsaved value, and a rewrite like an edit.
+        needs_note = kind_of(self.options["maintenance_tasks"]).compares or bool(self.options["before_tasks"])
+        answers = self._files.look(files, running, needs_note and not self.guard["check_mode"])
+        asked |= {"answers": list(map(asdict, answers)), "running": running}
+        plan = decide(asked, "rolling_plan")
+        faults = start_faults(self._files, [file for file in files if file.address in plan["to_parse"]], running)
+        return decide({**asked, "start_faults": faults}, "rolling_plan") if faults else plan
 
     def _cause_file(self, host: str) -> Path:
         key = hashlib.sha256(f"{self.start['began_s']} {host}".encode()).hexdigest()
@@ -191,28 +206,25 @@ class ActionModule(UpgradeAction):
     def _files(self) -> HostFiles:
         return HostFiles(self, self.variables)
 
-    def _reach_files(self, step: str, asked: Result | None = None) -> dict[str, Any]:
-        """Look at, copy, restore or correct the ``files`` in the variable ``__rolling_files``, for the plan or the failback."""
-        asked = asked or self.value_of("__rolling_files")
-        files = [parse(NodeFile, it) for it in asked["files"]]
+    def _topology(self, sentinels: Sequence[str], files: Sequence[NodeFile]) -> Topology:
+        options = {"sentinels": sentinels, "_running": [file.address for file in files]}
+        return parse(Topology, self._run_module("topology_info", options))
+
+    def _reach_files(self, step: str) -> dict[str, Any]:
+        """Copy, restore or correct the ``files`` in the variable ``__rolling_files``, after the plan or for the failback."""
+        asked = self.value_of("__rolling_files")
+        files = [parse(NodeFile, file) for file in asked["files"]]
         if step == "put_back_files" or not files:
             answers = self._files.run_script(dict.fromkeys(files, "put_back"))
+        elif step == "copy_files":
+            answers = self._files.copy(files, self._topology(asked["sentinels"], files).running)
         else:
-            options = {"sentinels": asked["sentinels"], "_running": [it.address for it in files]}
-            answers = self._compare_files(step, files, parse(Topology, self._run_module("topology_info", options)))
-        if step == "look_at_files":
-            return {"answers": json.loads(json.dumps(list(map(asdict, answers))))}
+            answers = self._correct_roles(files, self._topology(asked["sentinels"], files))
         if failure := failures(answers):
             return {"failed": True, "msg": f"Pending edits of configuration files may not have been kept on {failure}"}
         return {"changed": self._files.has_written}
 
-    def _compare_files(self, step: str, files: Sequence[NodeFile], topology: Topology) -> list[Answer]:
-        if step == "look_at_files":
-            # Without a note, the next rewrite would make a host due that needs no restart.
-            writes_note = kind_of(self.options["maintenance_tasks"]).compares and not self.guard["check_mode"]
-            return self._files.look(files, topology.running, writes_note)
-        if step == "copy_files":
-            return self._files.copy(files, topology.running)
+    def _correct_roles(self, files: Sequence[NodeFile], topology: Topology) -> list[Answer]:
         # The roles may have changed while the plan was waiting for its approval.
         rows = (row for view in topology.masters.values() for row in view.nodes if row.run_id)
         roles = {row.address: row.replication.master or NO_MASTER for row in rows}

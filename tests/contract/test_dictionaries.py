@@ -28,7 +28,7 @@ from lab.checkout import CHECKOUT
 
 ROLES = CHECKOUT / "roles"
 ROLLING_TASKS = "".join(path.read_text() for path in ROLES.glob("rolling/tasks/*.yml"))
-LOOKS = {"looks", "answers"}
+LOOKS = {"looks", "answers", "running", "start_faults"}
 RUN = "role guard title plan"
 WINDOWS = {
     "cordon/approve __window": "role guard plan",
@@ -80,7 +80,7 @@ INLINE = {
     "precheck": "error, failed",
     "recover": "artifact, masters",
     "replace_host": "failed",
-    "rolling": "failure, looks answers, maintained, msg error, options",
+    "rolling": "failure, looks answers running start_faults, maintained, msg error, options",
 }
 """The keys of the dictionaries that stand inside a template."""
 

@@ -81,7 +81,7 @@ SUBJECTS = (
 
 CHECKS = {name: it.spec for name, it in sorted(DECLARED.items())}
 """Every check, by name."""
-_OF_HOSTS = ("host_login", "dir_writable", "sentinel_acl")
+_OF_HOSTS = ("host_login", "dir_writable", "sentinel_acl", "broken_config")
 WAIVABLE = frozenset({*CHECKS, "marker", "master_settled", "replica_in_sync", "sentinel_agrees", *_OF_HOSTS})
 """The names that a waiver may have: those of the checks, of what postcheck waits for, and of what rolling looks at."""
 

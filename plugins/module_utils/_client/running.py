@@ -12,8 +12,8 @@ from collections.abc import Collection, Iterable
 from contextlib import closing
 from typing import Any
 
-from .._host.comparison import Node
 from .._host.directives import Line, login_with, values_of
+from .._host.saved_values import Node
 from .._model.address import Address
 from .._model.errors import ServerError
 from .._model.hold import is_held
@@ -69,11 +69,19 @@ def _of_node(pool: ConnectionPool, node: NodeView, salt: str) -> dict[str, Any]:
     lines += [("loadmodule", [it["path"], *it["args"]]) for it in loaded if it.get("path")]
     calls = parse_commands(str(statistics))
     # Before Redis 7.0, the statistics do not tell CONFIG SET from CONFIG GET.
-    settings_set, users_set = ("config|get" not in calls or bool(calls & it) for it in (_SETS_SETTINGS, _SETS_USERS))
-    defaults = {"save": "3600 1 300 100 60 10000" if node.compatible_version >= (6, 2, 0) else ""}
-    values, login = values_of(lines, salt), login_with(named.get("requirepass", ""), salt)
-    # The controller adds the salt, which must be in no result.
-    return Node(node.info.get("run_id", ""), "", values, defaults, settings_set, users_set, login)._asdict()
+    counts_subcommands = "config|get" in calls
+    return Node(
+        run_id=node.info.get("run_id", ""),
+        # The controller adds the salt, which must be in no result.
+        salt="",
+        values=values_of(lines, salt),
+        version=node.version[:2],
+        may_have_set=bool(calls & _SETS_SETTINGS) or not counts_subcommands,
+        may_have_set_users=bool(calls & _SETS_USERS) or not counts_subcommands,
+        is_valkey=node.product == "valkey",
+        login_by_requirepass=login_with(named.get("requirepass", ""), salt),
+        host=values_of([("replica-announce-ip", [node.address.host])], salt)["replica-announce-ip"],
+    )._asdict()
 
 
 def _of_sentinel(pool: ConnectionPool, address: Address) -> dict[str, Any]:

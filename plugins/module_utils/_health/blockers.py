@@ -8,11 +8,15 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from dataclasses import asdict
+from typing import Any
+
 from .._checks.context import CheckContext
 from .._checks.difference import Weight, as_check
 from .._checks.min_replicas import too_few_after, would_refuse_writes
 from .._checks.takeover.comparison import compare, foresee_failback
 from .._checks.takeover.data import SKIPPED_WRITES
+from .._checks.takeover.usage import usage_of
 from .._model.finding import CRITICAL, refusal
 from .._model.hints import ACCEPT_LOSS
 from .._plan.candidate import HARMS_AS_MASTER
@@ -49,6 +53,19 @@ def list_promotion_blockers(context: CheckContext) -> list[dict[str, str]]:
             for it in checks
         ]
     return rows
+
+
+def list_blocking_settings(context: CheckContext) -> dict[str, list[str]]:
+    """Return for each replica the critical differences from its master, by the names that the checks give them."""
+    replicas = assess_replicas(context.snapshot, context.thresholds.max_lag_bytes)
+    comparisons = (compare(context.snapshot, replica.address) for replica in replicas)
+    return {str(found.address): [row.setting for row in found.at_least(Weight.CRITICAL)] for found in comparisons}
+
+
+def masters_usage(context: CheckContext) -> dict[str, Any]:
+    """Return the fields of the master's ``Usage``; none if it has not answered."""
+    master = context.master
+    return asdict(usage_of(master, master.profile)) if master and master.profile else {}
 
 
 def list_skipped_writes(context: CheckContext) -> list[dict[str, str]]:

@@ -7,16 +7,13 @@ Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from enum import Enum
-from typing import Collection, Iterator, List, NamedTuple, Optional, Sequence, Set
+from typing import Collection, List, NamedTuple, Optional, Sequence, Set
 
 from .._model.no_log import is_masked
-from .._model.settings_table import DEFAULTS
-from .directives import DISABLED, END_OF_INCLUDE, HASH, RULES, USER, Line, Values, fingerprint, values_of
+from .directives import HASH, RULES, USER, Line, Values, fingerprint
+from .saved_values import Node, login_by_option, saved_values, values_after_restart
 
 PENDING, UNSAVED, UNKNOWN, OVERRIDDEN = "pending", "unsaved", "unknown", "overridden"
-OTHER_LINES = "lines that the node does not report"
-"""One name for all such lines, because the first word of a bad line may be a password."""
-_NOT_REPORTED = ("user", "loadmodule", "rename-command")
 _OF_THE_UNIT = ("daemonize", "supervised")
 """Packages override these on a command line that we may not see, and nobody can set them at run time."""
 
@@ -30,43 +27,28 @@ class Difference(NamedTuple):
     saved: str = ""
 
 
-class Node(NamedTuple):
-    """What a node has reported. _client/running.py reads it.
-
-    Attributes:
-        salt: The salt of the hashes in ``values``.
-        defaults: Those defaults of its version that ``DEFAULTS`` does not have.
-        may_have_set: Whether anybody may have changed a setting since its start. ``may_have_set_users`` is for the users.
-        login_by_requirepass: How the user default would log in with the ``requirepass`` that the node runs.
-        most_clients: The ``maxclients`` that its limit of open files allows. Its host adds that.
-    """
-
-    run_id: str
-    salt: str
-    values: Values
-    defaults: Values
-    may_have_set: bool
-    may_have_set_users: bool
-    login_by_requirepass: str = ""
-    most_clients: str = "0"
-
-
 class State(NamedTuple):
     """The last known state: what the files said when they last had no pending edit, as salted hashes.
 
     The ``settings`` or the ``users`` are ``None`` if they are not known. With an aclfile, they are in different files.
     If it ``is_partial``, only the listed settings are known: the node was seen to run them, but a line may be deleted.
+
+    Attributes:
+        knows_renames: Whether it knows with which ``rename-command`` lines the node has started. No rewrite shows that.
+        wordings: A hash for each line that is known to give the running value, although the node spells that otherwise.
     """
 
     salt: str
     settings: Optional[Values] = None
     users: Optional[Values] = None
     is_partial: bool = False
+    knows_renames: bool = True
+    wordings: Sequence[str] = ()
 
     @property
     def is_whole(self) -> bool:
         """Whether it knows every line, so that even a deleted one shows."""
-        return self.settings is not None and not self.is_partial and self.users is not None
+        return self.settings is not None and self.users is not None and self.knows_renames and not self.is_partial
 
     def of(self, name: str) -> Optional[Values]:
         """Return the part that knows about a name."""
@@ -79,68 +61,13 @@ def is_of_user(name: str) -> bool:
     return name.startswith((USER, RULES))
 
 
-def sets_default_user(lines: Sequence[Line]) -> bool:
-    """Return whether an aclfile or a line ``user default`` takes the place of ``requirepass``."""
-    return any((name == "aclfile" and any(it)) or (name == "user" and it[:1] == ["default"]) for name, it in lines)
-
-
-def saved_values(lines: Sequence[Line], node: Node, salt: str) -> Values:
-    """Return what the node would run after a restart with these lines, as far as it reports that. Leave out its role."""
-    reported = {name.partition(" ")[0] for name in node.values}.union(_NOT_REPORTED)
-    # With an aclfile, requirepass has no effect on the user default.
-    has_own_file = any(name == "aclfile" and any(words) for name, words in lines)
-    password = [] if has_own_file else [f">{it}" for name, words in lines if name == "requirepass" for it in words][-1:]
-    channels = ["&*"] if "acl-pubsub-default" in node.values else []
-    default = ("user", ["default", "on", *(set(password) - {">"} or ["nopass"]), "~*", *channels, "+@all"])
-    has_all_channels = node.values.get("acl-pubsub-default") == "allchannels"
-
-    def is_reported(name: str, words: Sequence[str]) -> bool:
-        # On a line that lacks the user's name, a password takes its place.
-        return name in reported and not (name == "user" and "".join(words).startswith((">", "<", "#", "!")))
-
-    found = values_of([default, *(it for it in _as_read(lines, node) if is_reported(*it))], salt, has_all_channels)
-    others = sorted(
-        repr(it).replace(DISABLED, "") for it in lines if not (is_reported(*it) or it[0] in ("replicaof", "include"))
-    )
-    found.update({OTHER_LINES: fingerprint(salt, "".join(others))} if others else {})
-    defaults = {name: value for name, value in {**DEFAULTS, **node.defaults}.items() if name in node.values}
-    return {**defaults, **found}
-
-
-def values_after_restart(lines: Sequence[Line], options: Collection[str], node: Node) -> Values:
-    """Return the ``saved_values`` with the node's salt, for a command line that has these ``options``."""
-    return {**saved_values(lines, node, node.salt), **_login_by_option(lines, options, node.login_by_requirepass)}
-
-
-def _login_by_option(lines: Sequence[Line], options: Collection[str], login: str) -> Values:
-    """Give the user default this ``login`` if the command line decides its password."""
-    return {f"{USER}default": login} if "requirepass" in options and not sets_default_user(lines) else {}
-
-
-def _as_read(lines: Sequence[Line], node: Node) -> Iterator[Line]:
-    """Yield the lines, with an empty ``save`` before each one that replaces the earlier ones instead of adding to them.
-
-    On Redis 6.2 that is the first of each file. From 7.0 on, it is each one after the end of an include.
-    """
-    is_7_0, is_6_2 = (it in node.values for it in ("shutdown-timeout", "acl-pubsub-default"))
-    has_saved, is_after_include = [False], False
-    for line in lines:
-        if line[0] == "include":
-            is_after_include = line == END_OF_INCLUDE
-            has_saved = has_saved[:-1] if is_after_include else [*has_saved, False]
-        elif line[0] == "save":
-            if is_after_include if is_7_0 else is_6_2 and not has_saved[-1]:
-                yield "save", []
-            has_saved[-1] = True
-        yield line
-
-
 def state_of(lines: Sequence[Line], options: Collection[str], node: Node, salt: str) -> State:
     """Return the state of files with these ``lines``, for a command line that has these ``options``."""
     values = {**saved_values(lines, node, salt), **{f"--{name}": "" for name in options}}
-    values.update(_login_by_option(lines, options, "--requirepass"))
-    hashes = {name: fingerprint(salt, value) for name, value in values.items()}
-    settings, users = ({k: it for k, it in hashes.items() if is_of_user(k) == part} for part in (False, True))
+    values.update(login_by_option(lines, options, "--requirepass"))
+    digests = {name: fingerprint(salt, value) for name, value in values.items()}
+    settings = {name: digest for name, digest in digests.items() if not is_of_user(name)}
+    users = {name: digest for name, digest in digests.items() if is_of_user(name)}
     return State(salt, settings, users)
 
 
@@ -176,9 +103,14 @@ def agreement(name: str, saved: Values, running: Values) -> Agreement:
         return Agreement.NOT_KNOWN
     if value == runs:
         return Agreement.SAME
-    if name.startswith(RULES) and not _differ_for_sure(value.split(), runs.split()):
-        return Agreement.NOT_KNOWN
-    return Agreement.DIFFERENT
+    return Agreement.NOT_KNOWN if _may_be_reworded(name, value, runs) else Agreement.DIFFERENT
+
+
+def _may_be_reworded(name: str, saved: str, runs: str) -> bool:
+    if name == "notify-keyspace-events":
+        # Beside A, most versions do not report the classes that it leaves out.
+        return "A" in runs and set(runs) == set(saved) - set("noc")
+    return name.startswith(RULES) and not _differ_for_sure(saved.split(), runs.split())
 
 
 def _differ_for_sure(saved: Sequence[str], running: Sequence[str]) -> bool:
@@ -222,6 +154,7 @@ class _Sides:
         self.options, self.node, self.known = options, node, known
         self.saved = values_after_restart(lines, options, node)
         self.now = state_of(lines, options, node, known.salt)
+        self.wordings = set(known.wordings)
         self.in_files = {name for name, _words in lines}
         in_rewrite = {name for name, _words in rewritten if name in node.values}
         self.only_in_rewrite = in_rewrite - {*self.saved, "dir", "pidfile"}
@@ -243,9 +176,10 @@ class _Sides:
     def _agreement(self, name: str) -> Agreement:
         if name in self.only_in_rewrite:
             return Agreement.DIFFERENT
-        if name == "maxclients" and self._has_lowered_maxclients():
-            return Agreement.NOT_KNOWN
-        return agreement(name, self.saved, self.node.values)
+        seen = agreement(name, self.saved, self.node.values)
+        if seen is Agreement.SAME or _wording(name, self.now, seen, self.node) in self.wordings:
+            return Agreement.SAME
+        return Agreement.NOT_KNOWN if name == "maxclients" and self._has_lowered_maxclients() else seen
 
     def _has_lowered_maxclients(self) -> bool:
         """A node lowers ``maxclients`` to what the system allows."""
@@ -291,13 +225,39 @@ def learned(
     has_edited_setting = not all(map(is_of_user, edited))
     was_whole = known.settings is not None and not known.is_partial
     is_whole = was_whole or (is_rewritten and not _has_unseen_line(now, saved, node))
+    wordings = sorted({*known.wordings, *_proven_wordings(known, now, saved, node, found)})
     if is_whole and not has_edited_setting:
-        return State(now.salt, now.settings, users)
+        knows_renames = was_whole and known.knows_renames
+        return State(now.salt, now.settings, users, knows_renames=knows_renames, wordings=wordings)
     settings = dict(known.settings or {})
     for name, digest in (now.settings or {}).items():
         if name in saved and agreement(name, saved, node.values) is Agreement.SAME:
             settings[name] = digest
-    return State(now.salt, settings, users, is_partial=not was_whole)
+    return State(now.salt, settings, users, not was_whole, known.knows_renames, wordings)
+
+
+def _proven_wordings(known: State, now: State, saved: Values, node: Node, found: Sequence[Difference]) -> Set[str]:
+    """Return the wordings of the lines that give their running values, although the node does not show that.
+
+    Later a rewrite may put the node's wording into the file, and a template this one again. Neither is an edit.
+    """
+    wordings = set()
+    for name in {*saved, *node.values} - {difference.name for difference in found}:
+        seen = agreement(name, saved, node.values)
+        is_overridden = f"--{name.partition(' ')[0]}" in (now.settings or ())
+        is_secret = seen is Agreement.DIFFERENT and HASH in node.values.get(name, "")
+        if seen is not Agreement.SAME and known.of(name) is not None and not (is_overridden or is_secret):
+            wordings.add(_wording(name, now, seen, node))
+    return wordings
+
+
+def _wording(name: str, now: State, seen: Agreement, node: Node) -> str:
+    """Return a hash of a setting's line together with its running value."""
+    runs = node.values.get(name, "")
+    if HASH in runs and seen is Agreement.NOT_KNOWN:
+        # Its hash has the salt of this run, so no later run would find it again.
+        runs = ""
+    return fingerprint(now.salt, repr((name, (now.of(name) or {}).get(name), runs)))
 
 
 def _learned_users(known: State, now: State, saved: Values, node: Node, edited: Set[str]) -> Optional[Values]:
@@ -323,29 +283,14 @@ def _has_unseen_line(now: State, saved: Values, node: Node) -> bool:
 
 def _shown(name: str, *values: Optional[str]) -> List[str]:
     if name.startswith(USER):
-        return [_login(it or "") for it in values]
-    is_hidden = name.startswith(RULES) or any(it and (it.startswith(HASH) or is_masked(it)) for it in values)
-    return ["" if is_hidden or it is None else it or '""' for it in values]
+        return [_login(value or "") for value in values]
+    if name.startswith(RULES) or any(value.startswith(HASH) or is_masked(value) for value in values if value):
+        return ["" for _value in values]
+    return ["" if value is None else value or '""' for value in values]
 
 
 def _login(value: str) -> str:
-    count = value.count(HASH)
     if not value.startswith("on"):
         return "off" if value else "absent"
-    return "no password" if not count else "1 password" if count == 1 else f"{count} passwords"
-
-
-def sentinel_edits(lines: Sequence[Line], running: Values) -> List[Difference]:
-    """Return the pending edits of a sentinel.conf. A Sentinel saves each ``SENTINEL SET``, so nothing is unsaved.
-
-    The names, also those of ``running``, are ``MASTER OPTION``, as that command takes them.
-    """
-    saved: Values = {}
-    for words in (words for name, words in lines if name == "sentinel" and len(words) > 2):
-        if words[0].lower() == "monitor":
-            usual = {"down-after-milliseconds": "30000", "failover-timeout": "180000", "parallel-syncs": "1"}
-            saved.update({f"{words[1]} {option}": it for option, it in {**usual, "quorum": words[-1]}.items()})
-        else:
-            saved[f"{words[1]} {words[0].lower()}"] = words[2]
-    edited = (name for name in running if agreement(name, saved, running) is Agreement.DIFFERENT)
-    return [Difference(name, PENDING, running[name], saved[name]) for name in edited]
+    count = value.count(HASH)
+    return {0: "no password", 1: "1 password"}.get(count, f"{count} passwords")

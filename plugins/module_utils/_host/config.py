@@ -9,23 +9,37 @@ This module is private to the collection redis_ha.sentinel.
 import os
 from typing import Callable, List, Mapping, NamedTuple, Optional, Sequence
 
-from .directives import END_OF_INCLUDE, Line, parse
+from .directives import END_OF_INCLUDE, Line, numbered_lines
 from .machine import Machine
 
 _MAX_DEPTH = 8
 """A file may include itself."""
 
 
+class Place(NamedTuple):
+    """Where a directive stands, and its line as it is typed. That may have a password."""
+
+    path: str
+    number: int
+    typed: str
+
+
 class Files(NamedTuple):
     """The ``lines`` of a server's files, in the order in which it reads them.
 
-    ``included`` has those from included files once more. ``paths`` has the files, and ``acl_paths`` that of the users.
+    ``places`` has the place of each, and ``included`` those from included files once more. ``paths`` has the files,
+    and ``acl_paths`` that of the users.
     """
 
     lines: List[Line]
+    places: List[Place]
     included: List[Line]
     paths: List[str]
     acl_paths: List[str]
+
+    def add(self, line: Line, place: Place) -> None:
+        self.lines.append(line)
+        self.places.append(place)
 
 
 def source_of(path: str, mounts: Optional[Mapping[str, str]]) -> str:
@@ -47,34 +61,57 @@ def read_files(machine: Machine, file: str, locate: Callable[[str], str], folder
         locate: Returns where the host has a path of the server; empty if it has not.
         folder: The server's working folder, unless a line sets another.
     """
-    found = Files([], [], [], [])
+    found = Files([], [], [], [], [])
 
     def read(path: str, depth: int) -> None:
         nonlocal folder
         found.paths.append(path)
-        for name, words in parse(machine.read(path)):
-            found.lines.append((name, words))
-            found.included.extend([(name, words)] if depth else [])
+        for number, typed, (name, words) in numbered_lines(machine.read(path)):
+            found.add((name, words), Place(path, number, typed))
+            if depth:
+                found.included.append((name, words))
             if name == "dir" and words:
-                folder = os.path.join(folder, words[0])
+                folder = folder_after(folder, words[0])
             elif name == "include" and words and depth < _MAX_DEPTH:
-                pattern = locate(os.path.join(folder, words[0]))
-                is_pattern = bool(set(pattern) & set("*?["))
-                # Only the folder shows that a file of a pattern has been deleted.
-                found.paths.extend(machine.find(os.path.dirname(pattern)) if is_pattern else [])
-                for it in machine.find(pattern) if is_pattern else [pattern]:
-                    read(it, depth + 1)
-                found.lines.append(END_OF_INCLUDE)
+                for included in _matches(machine, locate(os.path.join(folder, words[0])), found):
+                    read(included, depth + 1)
+                found.add(END_OF_INCLUDE, Place(path, number, ""))
 
     read(file, 0)
-    users = last_value(found.lines, "aclfile")
-    found.acl_paths.extend([locate(os.path.join(folder, users))] if users else [])
-    # That file has no quotes.
-    rows = (line.split() for path in found.acl_paths for line in machine.read(path).splitlines())
-    found.lines.extend(("user", words[1:]) for words in rows if words[:1] == ["user"])
+    aclfile = last_value(found.lines, "aclfile")
+    if aclfile:
+        _read_users(machine, locate(os.path.join(folder, aclfile)), found)
     return found
+
+
+def folder_after(folder: str, named: str) -> str:
+    """Return the working folder after a line ``dir``. A running server has changed to a relative one already."""
+    relative = os.path.normpath(named)
+    has_changed_to_it = relative.startswith("..") or folder.endswith(f"/{relative}")
+    return folder if has_changed_to_it else os.path.join(folder, named)
+
+
+def is_pattern(path: str) -> bool:
+    return bool(set(path) & set("*?["))
+
+
+def _matches(machine: Machine, path: str, found: Files) -> List[str]:
+    if not is_pattern(path):
+        return [path]
+    # Only the folder shows that a file of a pattern has been deleted.
+    found.paths.extend(machine.find(os.path.dirname(path)))
+    return machine.find(path)
+
+
+def _read_users(machine: Machine, path: str, found: Files) -> None:
+    found.acl_paths.append(path)
+    for number, typed in enumerate(machine.read(path).splitlines(), 1):
+        # That file has no quotes.
+        words = typed.split()
+        if words[:1] == ["user"]:
+            found.add(("user", words[1:]), Place(path, number, typed))
 
 
 def last_value(lines: Sequence[Line], name: str) -> str:
     """Return the first argument of a directive's last line; empty if there is none. It may be a password."""
-    return next((words[0] for it, words in reversed(lines) if it == name and words), "")
+    return next((words[0] for directive, words in reversed(lines) if directive == name and words), "")

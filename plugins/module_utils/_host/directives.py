@@ -9,7 +9,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 import hashlib
 import itertools
 import re
-from typing import Dict, Iterable, List, Sequence, Tuple
+from typing import Dict, Iterable, Iterator, List, Sequence, Tuple
 
 from .._model.settings_table import canonical_name, has_secret_name
 
@@ -23,7 +23,9 @@ DISABLED = "# ??? "
 """A rewrite puts this before a line that the server ignores. The name of such a directive keeps it."""
 END_OF_INCLUDE: Line = ("include", ["\n"])
 """Stands after the lines of an included file."""
-_WORD = re.compile(rb""" "((?:\\.|[^"\\])*)" | '((?:\\'|[^'])*)' | (\S+) """, re.X)
+_PART = re.compile(rb""" "((?:\\.|[^"\\])*)" | '((?:\\'|[^'])*)' | ([^\s"']+|\S) """, re.X)
+_WORD = re.compile(b"((?:%s)+)" % _PART.pattern, re.X)
+"""A quote may begin in the middle of a word, as in ``>"pass word"``."""
 _ESCAPES = {b"n": b"\n", b"r": b"\r", b"t": b"\t", b"b": b"\b", b"a": b"\a"}
 _UNITS = {"b": 1, "k": 10**3, "kb": 2**10, "m": 10**6, "mb": 2**20, "g": 10**9, "gb": 2**30}
 _CHOICES = re.compile(
@@ -33,6 +35,8 @@ _CHOICES = re.compile(
 """The settings whose value is one of a few words, in any letter case."""
 _MARKED = ("replica-priority", "min-replicas-to-write", "min-replicas-max-lag", "cluster-migration-barrier")
 """A cordon, a fence and an override of the priority add a multiple of 10**9 to these. See _state/markers.py."""
+_LEAST_HZ, _MOST_HZ = 1, 500
+"""A node brings any other ``hz`` into this range."""
 _SHORT_RULES = {"allkeys": "~*", "allchannels": "&*", "allcommands": "+@all", "nocommands": "-@all"}
 _RESETS = {"reset": "~%&+-#", "resetkeys": "~%", "resetchannels": "&", "resetpass": "#", "nopass": "#", "+@all": "+-", "-@all": "+-"}  # fmt: skip
 """An ACL rule -> the signs of the earlier rules that it takes back."""
@@ -41,20 +45,30 @@ _IMPLIED_RULES = ("-@all", "sanitize-payload", "alldbs", "on", "off", "reset", "
 
 def parse(text: str) -> List[Line]:
     """Split a configuration file into its directives, with quotes and escapes read as the server reads them."""
+    return [line for _number, _typed, line in numbered_lines(text)]
 
-    def unescaped(escape: "re.Match[bytes]") -> bytes:
-        return bytes.fromhex(escape[1].decode()) if escape[1] else _ESCAPES.get(escape[2], escape[2])
 
-    def word(double: bytes, single: bytes, plain: bytes) -> str:
-        quoted = re.sub(rb"\\x([0-9a-fA-F]{2})|\\(.)", unescaped, double) or single.replace(b"\\'", b"'")
-        return (quoted or plain).decode("utf-8", "replace")
+def numbered_lines(text: str) -> Iterator[Tuple[int, str, Line]]:
+    """Yield each directive of a file, after the number of its line and that line as it is typed."""
+    for number, typed in enumerate(map(str.strip, text.split("\n")), 1):
+        mark = DISABLED if typed.startswith(DISABLED) else ""
+        if typed.startswith("#") and not mark:
+            continue
+        words = [_unquoted(word) for word, *_parts in _WORD.findall(typed[len(mark) :].encode())]
+        if words:
+            yield number, typed, (mark + canonical_name(words[0].lower()), words[1:])
 
-    found = []
-    for line in map(str.strip, text.split("\n")):
-        mark = DISABLED if line.startswith(DISABLED) else ""
-        words = [word(*it) for it in _WORD.findall(line[len(mark) :].encode())] if mark or line[:1] != "#" else []
-        found += [(mark + canonical_name(words[0].lower()), words[1:])] if words else []
-    return found
+
+def _unquoted(word: bytes) -> str:
+    parts = []
+    for in_double_quotes, in_single_quotes, plain in _PART.findall(word):
+        parts.append(re.sub(rb"\\x([0-9a-fA-F]{2})|\\(.)", _unescaped, in_double_quotes))
+        parts += [in_single_quotes.replace(b"\\'", b"'"), plain]
+    return b"".join(parts).decode("utf-8", "replace")
+
+
+def _unescaped(escape: "re.Match[bytes]") -> bytes:
+    return bytes.fromhex(escape[1].decode()) if escape[1] else _ESCAPES.get(escape[2], escape[2])
 
 
 def fingerprint(salt: str, text: str) -> str:
@@ -68,14 +82,15 @@ def values_of(lines: Iterable[Line], salt: str, has_all_channels: bool = False) 
     """
     found: Dict[str, List[str]] = {}
     users: Values = {}
+    first_rules = ["&*"] if has_all_channels else []
     for name, words in lines:
         parts = " ".join(words).split()
         if name == "user" and words:
-            login, rules = _user(["&*"] * has_all_channels + words[1:], salt)
+            login, rules = _user([*first_rules, *words[1:]], salt)
             users.update({USER + words[0]: login, RULES + words[0]: rules})
         elif name == "client-output-buffer-limit":
-            for at in range(0, len(parts), 4):
-                found[f"{name} {canonical_name(parts[at].lower())}"] = parts[at + 1 : at + 4]
+            for start in range(0, len(parts), 4):
+                found[f"{name} {canonical_name(parts[start].lower())}"] = parts[start + 1 : start + 4]
         elif name == "save":
             found[name] = [*found.get(name, ()), *parts] if parts else []
         elif name in ("loadmodule", "rename-command"):
@@ -92,6 +107,10 @@ def _value(name: str, words: Sequence[str], salt: str) -> str:
     value = " ".join(map(_number, words))
     if name in _MARKED and value.isdecimal():
         return str(int(value) % 10**9)
+    if name == "hz" and value.isdecimal():
+        return str(min(max(int(value), _LEAST_HZ), _MOST_HZ))
+    if name == "oom-score-adj" and value.lower() == "relative":
+        return "yes"
     if name == "notify-keyspace-events" and re.fullmatch(r"[AKEg$lshzxetdmnaoc]*", value):
         events = set("g$lshzxetd")
         return "".join(sorted({*value, "A"} - events if "A" in value or events <= set(value) else set(value)))
@@ -117,15 +136,28 @@ def _user(words: Sequence[str], salt: str) -> Tuple[str, str]:
     """Return how a user logs in, and its other rules."""
     rules: List[str] = []
     state = "off"
-    for word in words:
-        rule = word if word.startswith((">", "~", "%", "&")) else _SHORT_RULES.get(word.lower(), word.lower())
-        rule = HASH + hashlib.sha256(rule[1:].encode()).hexdigest() if rule.startswith(">") else rule
+    for rule in map(_rule, words):
         state = {"on": "on", "off": "off", "reset": "off"}.get(rule, state)
-        rules = [it for it in rules if it[:1] not in _RESETS.get(rule, "")] + [rule]
-    passwords = sorted({fingerprint(salt, it) for it in rules if it.startswith(HASH)})
-    login = " ".join([state, *(passwords or ["nopass"] * ("nopass" in rules))])
-    rules = [it for it in rules if it not in (*_IMPLIED_RULES, "nopass") and not it.startswith(HASH)]
+        if rule.startswith("!"):
+            rules = [earlier for earlier in rules if earlier != HASH + rule[1:]]
+        else:
+            rules = [earlier for earlier in rules if earlier[:1] not in _RESETS.get(rule, "")] + [rule]
+    passwords = sorted({fingerprint(salt, rule) for rule in rules if rule.startswith(HASH)})
+    if "nopass" in rules and not passwords:
+        passwords = ["nopass"]
+    rules = [rule for rule in rules if rule not in (*_IMPLIED_RULES, "nopass") and not rule.startswith(HASH)]
     # The order of the commands counts only between one that is allowed and one that is denied.
-    commands = itertools.groupby((it for it in rules if it.startswith(("+", "-"))), lambda it: it[0])
-    others = sorted({it for it in rules if not it.startswith(("+", "-"))})
-    return login, " ".join([*others, *(it for _sign, them in commands for it in sorted(them))])
+    by_sign = itertools.groupby((rule for rule in rules if rule.startswith(("+", "-"))), lambda rule: rule[0])
+    commands = [rule for _sign, alike in by_sign for rule in sorted(alike)]
+    others = sorted({rule for rule in rules if not rule.startswith(("+", "-"))})
+    return " ".join([state, *passwords]), " ".join([*others, *commands])
+
+
+def _rule(word: str) -> str:
+    """Spell an ACL rule in one way. A password that is added or removed becomes its hash, as in ``ACL LIST``."""
+    if word.startswith((">", "<")):
+        sign = HASH if word.startswith(">") else "!"
+        return sign + hashlib.sha256(word[1:].encode()).hexdigest()
+    if word.startswith(("~", "%", "&")):
+        return word
+    return _SHORT_RULES.get(word.lower(), word.lower())

@@ -8,8 +8,9 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from typing import Any, Dict, List, Mapping, Set
 
-from .comparison import OTHER_LINES, Agreement, Node, agreement
+from .comparison import Agreement, agreement
 from .directives import DISABLED, HASH, USER, Values, fingerprint
+from .saved_values import OTHER_LINES, Node
 
 RESUME, RENEW, SET_ASIDE = "resume", "renew", "set_aside"
 """The copy is to be restored; or the file has all that it had; or the operator must merge the two."""
@@ -45,7 +46,7 @@ def judge(copied: Values, saved: Values, node: Node, may_be_rewrite: bool, then:
         saved: Those in the file.
         node: What the node runs.
         may_be_rewrite: Whether the file has the comments of the copy.
-        then: The ``circumstances`` of the copy. Release 3.0.0 has noted none.
+        then: The ``circumstances`` of the copy. They are not known for one that an earlier release has made.
         salt: The salt with which they were noted.
     """
     now = circumstances(copied, node, salt)

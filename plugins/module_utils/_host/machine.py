@@ -13,7 +13,7 @@ import pwd
 import shutil
 import time
 from pathlib import Path
-from typing import Any, Callable, List, NamedTuple, Tuple
+from typing import Any, Callable, Iterator, List, NamedTuple, TextIO, Tuple
 
 from .secrets import without_secrets
 
@@ -31,6 +31,20 @@ class Answer(NamedTuple):
     error: str
 
 
+@contextlib.contextmanager
+def _replacing(path: str, temporary: str) -> Iterator[TextIO]:
+    """Yield a new file that replaces ``path`` once it is written. It follows no link, and a failure leaves nothing."""
+    with contextlib.suppress(OSError):
+        os.unlink(temporary)
+    descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
+    with contextlib.ExitStack() as on_failure:
+        on_failure.callback(os.unlink, temporary)
+        with open(descriptor, "w", encoding="latin-1", newline="") as file:
+            yield file
+        os.replace(temporary, path)
+        on_failure.pop_all()
+
+
 class Machine:
     """Reads files and runs commands. A file that cannot be read is empty, because processes end at any moment.
 
@@ -42,13 +56,13 @@ class Machine:
         self._run_command = run_command
         self.unanswered: List[str] = []
 
-    def run(self, *words: str, timeout_s: int = 0) -> Answer:
-        """Run a command whose exit status is an answer."""
+    def run(self, *words: str, timeout_s: int = 0, data: bytes = b"") -> Answer:
+        """Run a command whose exit status is an answer. ``data`` is its input."""
         if not shutil.which(words[0]):
             return Answer(_NOT_INSTALLED, "", "")
         limit = ["timeout", str(timeout_s)] if timeout_s else []
         options: Any = {"environ_update": {"LC_ALL": "C"}, "expand_user_and_vars": False, "encoding": None}
-        status, out, error = self._run_command([*limit, *words], **options)
+        status, out, error = self._run_command([*limit, *words], data=data or None, **options)
         return Answer(status, out.decode("utf-8", "replace"), error.decode("utf-8", "replace"))
 
     def ask(self, *words: str, timeout_s: int = 0) -> str:
@@ -109,15 +123,31 @@ class Machine:
         return booted_s + int(self.read(f"/proc/{pid}/stat").rpartition(")")[2].split()[19]) / os.sysconf("SC_CLK_TCK")
 
     def try_to_write(self, path: str, text: str, temporary: str) -> None:
-        """Replace a file by one that only its owner can read. It follows no link, and a failure leaves nothing."""
-        with contextlib.suppress(OSError):
-            os.unlink(temporary)
-        with contextlib.suppress(OSError), contextlib.ExitStack() as on_failure:
-            with open(os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w", encoding="ascii") as file:
-                on_failure.callback(os.unlink, temporary)
-                file.write(text)
-            os.replace(temporary, path)
-            on_failure.pop_all()
+        """Replace a file by one that only its owner can read."""
+        with contextlib.suppress(OSError), _replacing(path, temporary) as file:
+            file.write(text)
+
+    def edit(self, path: str, change: Callable[[str], str], temporary: str) -> None:
+        """Replace a file by a changed one with the same owner and mode. In Latin-1, every other byte stays as it is."""
+        with open(path, encoding="latin-1", newline="") as old:
+            text, owner = change(old.read()), os.fstat(old.fileno())
+        with _replacing(path, temporary) as new:
+            new.write(text)
+            new.flush()
+            os.fchown(new.fileno(), owner.st_uid, owner.st_gid)
+            shutil.copystat(path, f"/proc/self/fd/{new.fileno()}")
+            os.fsync(new.fileno())
+
+    def as_user_of(self, pid: str) -> List[str]:
+        """Return the words before a command that runs as the user of a process, also in the groups that it has joined since."""
+        status = dict(line.partition(":")[::2] for line in self.read(f"/proc/{pid}/status").splitlines())
+        user, group = status["Uid"].split()[1], status["Gid"].split()[1]
+        if int(user) == os.geteuid():
+            return []
+        groups = {group, *status["Groups"].split()}
+        with contextlib.suppress(KeyError):
+            groups.update(map(str, os.getgrouplist(pwd.getpwuid(int(user)).pw_name, int(group))))
+        return ["setpriv", "--reuid", user, "--regid", group, "--groups", ",".join(sorted(groups))]
 
     def now_s(self) -> float:
         return time.time()

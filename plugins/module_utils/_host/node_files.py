@@ -8,97 +8,51 @@ Only names, and values that cannot be secret, leave the host. The controller's `
 This module is private to the collection redis_ha.sentinel.
 """
 
-import json
 import os
 import re
 from typing import Any, Dict, List, Mapping, NamedTuple, Optional, Sequence, Tuple
 
-from .._model.settings_table import canonical_name
-from .comparison import (
-    UNSAVED,
-    Difference,
-    Node,
-    State,
-    compare,
-    is_of_user,
-    learned,
-    saved_values,
-    sentinel_edits,
-    sets_default_user,
-    state_of,
-    values_after_restart,
-)
-from .config import Files, read_files
-from .containers import inspect
-from .directives import USER, Line, Values, fingerprint, parse, values_of
+from .comparison import OVERRIDDEN, UNSAVED, Difference, State, compare, is_of_user, learned, state_of
+from .config import Files, folder_after, last_value, read_files
+from .directives import RULES, USER, Line, Values, fingerprint, login_with, parse, values_of
+from .launch import Launch, find_launch
 from .left_copy import RESUME, SIGNATURE, circumstances, has_same_comments, judge
 from .machine import Machine
+from .note import Note
 from .processes import Processes
+from .save_lines import joined_text, with_one_save_line
+from .saved_values import Node, saved_values, sets_default_user, values_after_restart
+from .sentinel_file import overrides_requirepass, sentinel_edits
+from .start_check import start_fault
 from .units import Units
 
-NOTE_FORMAT = 1
+COMPARE, CHECK_START, JOIN_SAVE_LINES = "compare", "check_start", "join_save_lines"
+"""What the controller may ask about a node's files."""
 _RESERVED_FILES = 32
 """A node keeps this many file descriptors for itself."""
 
 
-class Launch(NamedTuple):
-    """How a server was started.
-
-    Attributes:
-        root: Where the host has the server's root folder; empty if that is its own.
-        command: Its command line, from its unit or container. The server has overwritten the one in /proc.
-        unit_files: The files of its unit that have a command line.
-    """
-
-    pid: str
-    root: str = ""
-    command: str = ""
-    unit_files: Sequence[str] = ()
-
-    @property
-    def options(self) -> List[str]:
-        return [canonical_name(it.lower()) for it in re.findall(r"(?<!\S)--([\w-]+)", self.command)]
-
-    @property
-    def has_command_line(self) -> bool:
-        """Whether ``command`` shows every option. A wrapper or a variable may add some."""
-        return ".conf" in self.command and "$" not in self.command
-
-
 def compare_files(machine: Machine, questions: Sequence[Mapping[str, Any]]) -> Dict[str, Dict[str, Any]]:
-    """Return the comparison of each server, by its address. ``HostFiles.compare`` on the controller asks the questions."""
+    """Return the answer about each server, by its address. ``HostFiles.compare`` on the controller asks the questions."""
     processes, units = Processes(machine), Units(machine)
-    units.load(filter(None, (it.unit for it in processes.servers.values())))
-    found: Dict[str, Dict[str, Any]] = {}
-    for asked in questions:
-        launch = _launch(machine, processes, units, asked)
-        if not (launch.pid and machine.may(asked["file"], os.R_OK)):
-            found[asked["address"]] = {"fault": "the server's process or its file is out of reach"}
-        elif asked["is_sentinel"]:
-            edits = sentinel_edits(parse(machine.read(asked["file"])), asked["running"])
-            found[asked["address"]] = {"differences": [it._asdict() for it in edits]}
-        else:
-            found[asked["address"]] = _NodeFiles(machine, asked["file"], launch, Node(**asked["running"])).answer(asked)
-    return found
+    units.load(filter(None, (server.unit for server in processes.servers.values())))
+    return {asked["address"]: _answer(machine, processes, units, asked) for asked in questions}
 
 
-def _launch(machine: Machine, processes: Processes, units: Units, asked: Mapping[str, Any]) -> Launch:
-    if asked["container"]:
-        for it in inspect(machine, *asked["container"].split("/", 1)) or ():
-            servers = (server.pid for server in processes.below(str(it["State"]["Pid"])))
-            pids = [
-                pid for pid in servers if pid in processes.servers and processes.servers[pid].own_pid == asked["pid"]
-            ]
-            return Launch(pids[0], f"/proc/{pids[0]}/root", " ".join(it["Args"])) if pids else Launch("")
-    process = processes.by_pid.get(asked["pid"])
-    # If a server runs in a container, the PID that it reports may be another process on the host.
-    if asked["container"] or not (process and re.search("redis|valkey", " ".join(process.words))):
-        return Launch("")
-    unit = units[process.unit] if process.unit else {}
-    if unit.get("MainPID") != process.pid:
-        return Launch(process.pid)
-    paths = f"{unit.get('FragmentPath', '')} {unit.get('DropInPaths', '')}".split()
-    return Launch(process.pid, "", unit.get("ExecStart", ""), [it for it in paths if "ExecStart=" in machine.read(it)])
+def _answer(machine: Machine, processes: Processes, units: Units, asked: Mapping[str, Any]) -> Dict[str, Any]:
+    launch = find_launch(machine, processes, units, asked["pid"], asked["container"])
+    if not (launch.pid and machine.may(asked["file"], os.R_OK)):
+        return {"fault": "the server's process or its file is out of reach"}
+    if asked["is_sentinel"]:
+        lines = parse(machine.read(asked["file"]))
+        edits = [edit._asdict() for edit in sentinel_edits(lines, asked["running"])]
+        return {"differences": edits, "ignores_requirepass": overrides_requirepass(lines)}
+    node_files = _NodeFiles(machine, asked["file"], launch, Node(**asked["running"]))
+    if asked["action"] == CHECK_START:
+        return {"start_fault": start_fault(machine, units, launch, node_files.read(asked["file"]), node_files.node)}
+    if asked["action"] == JOIN_SAVE_LINES:
+        return {"fault": node_files.join_save_lines()}
+    return node_files.answer(asked)
 
 
 class _Result(NamedTuple):
@@ -132,31 +86,44 @@ def _ignores_requirepass(lines: Sequence[Line], changed: Sequence[str]) -> bool:
     return sets_default_user(lines) and "requirepass" in changed and f"{USER}default" not in changed
 
 
+def _without_users(values: Values) -> Values:
+    return {name: value for name, value in values.items() if not is_of_user(name)}
+
+
+def _new_values(result: _Result) -> Values:
+    """Return the values that a restart would change. A user's rules stay here, because they may hold a mistyped password."""
+    names = (difference.name for difference in result.differences if difference.kind != OVERRIDDEN)
+    known = (name for name in names if name in result.saved or name.startswith(USER))
+    return {name: result.saved.get(name, "") for name in known if not name.startswith(RULES)}
+
+
 class _NodeFiles:
     """A node's redis.conf, with its copy and its note."""
 
     def __init__(self, machine: Machine, file: str, launch: Launch, node: Node) -> None:
+        self.node = node._replace(is_in_container=bool(launch.root))
         limit = re.search(r"Max open files +(\d+)", machine.read(f"/proc/{launch.pid}/limits"))
-        self.node = node._replace(most_clients=str(int(limit[1]) - _RESERVED_FILES)) if limit else node
+        if limit:
+            self.node = self.node._replace(most_clients=str(int(limit[1]) - _RESERVED_FILES))
         self.machine, self.file, self.launch = machine, file, launch
         self.copy, self.folder = f"{file}.redis_ha_copy", machine.link(f"/proc/{launch.pid}/cwd") or "/"
-        try:
-            note = json.loads(machine.read(f"{file}.redis_ha_note"))
-        except ValueError:
-            note = None
-        self.note = note if isinstance(note, dict) and note.get("format") == NOTE_FORMAT else {}
-        self.noted = self.note if self.note.get("run_id") == node.run_id else {}
-        self.salt = self.note.get("salt") or os.urandom(16).hex()
+        self.note = Note(machine, file, self.node)
+        self.salt = self.note.salt
+
+    def read(self, source: str) -> Files:
+        """Read the file or its copy, with all that it includes."""
+        return read_files(self.machine, source, lambda path: self.launch.root + path, self.folder)
 
     def answer(self, asked: Mapping[str, Any]) -> Dict[str, Any]:
         """Return the fields of the controller's ``Comparison``, and write the note if that is asked for."""
         verdict = self._judge_copy() if asked["has_left_copy"] else ""
         is_of_copy = asked["of_copy"] or verdict == RESUME
         source = self.copy if is_of_copy else self.file
-        files = read_files(self.machine, source, lambda path: self.launch.root + path, self.folder)
+        files = self.read(source)
         if not all(self.machine.may(path, os.R_OK) for path in (*files.paths, *files.acl_paths)):
             return {"verdict": verdict, "fault": "an included file or its aclfile cannot be read"}
-        files = files._replace(lines=self._resolved(files.lines))
+        joined = with_one_save_line(files, self.node)
+        files = files._replace(lines=self._resolved(joined or files.lines), places=[])
         result = self._compare(files, self._rewritten_lines() if is_of_copy else [])
         changed = [difference.name for difference in result.differences]
         shadowed = self._shadowed(source, files, changed)
@@ -164,12 +131,17 @@ class _NodeFiles:
         changed_s = self._vouched_s(files, has_unsaved)
         may_be_edited_back = has_unsaved and changed_s is None
         if asked["writes_note"]:
-            self._write_note(result.known, source, sorted({*shadowed, *self._settings_of(files.included)}), changed_s)
+            included = sorted({*shadowed, *self._settings_of(files.included)})
+            self.note.write(result.known, self._circumstances_of_copy(source), included, changed_s)
         return {
             "verdict": verdict,
             "differences": [difference._asdict() for difference in result.differences],
+            "new_values": _new_values(result),
+            "new_master_login": self._new_master_login(files.lines, changed),
+            "save_line": self._save_line if joined else "",
             "knows_every_edit": result.known.is_whole,
             "is_unedited": _is_as_known(files, result) and not may_be_edited_back,
+            "has_started_from_files": self._are_old([*files.paths, *files.acl_paths, *self.launch.unit_files]),
             "saved_master": _saved_master(files.lines),
             "has_included_role": any(name == "replicaof" for name, _words in files.included),
             "ignores_requirepass": _ignores_requirepass(files.lines, changed),
@@ -178,6 +150,28 @@ class _NodeFiles:
             "has_command_line": self.launch.has_command_line,
             "shadowed": shadowed,
         }
+
+    def join_save_lines(self) -> str:
+        """Make one line of those that a rewrite has split. Return why that has failed; empty if it has not."""
+        if not with_one_save_line(self.read(self.file), self.node):
+            return ""
+        try:
+            self.machine.edit(self.file, lambda text: joined_text(text, self._save_line), f"{self.file}.redis_ha_new")
+        except OSError as error:
+            return str(error.strerror)
+        return ""
+
+    @property
+    def _save_line(self) -> str:
+        return f"save {self.node.values['save']}"
+
+    def _new_master_login(self, lines: Sequence[Line], changed: Sequence[str]) -> Dict[str, str]:
+        """Return how the node would log in to its master, if a restart changes that and its files alone decide it."""
+        names = {"masterauth", "masteruser"}
+        if names.isdisjoint(changed) or not names.isdisjoint(self.launch.options):
+            return {}
+        login = login_with(last_value(lines, "masterauth"), self.node.salt)
+        return {"user": last_value(lines, "masteruser"), "password": login.split()[-1]}
 
     def _compare(self, files: Files, rewritten: Sequence[Line]) -> _Result:
         lines, options = files.lines, self.launch.options
@@ -194,32 +188,35 @@ class _NodeFiles:
 
     def _resolved(self, lines: Sequence[Line]) -> List[Line]:
         """Spell ``dir`` as the node reports it."""
-        real = os.path.normpath if self.launch.root else self.machine.real_path
-        return [(name, [real(os.path.join(self.folder, *it))] if name == "dir" else it) for name, it in lines]
+        real_path = os.path.normpath if self.launch.root else self.machine.real_path
+        return [
+            (name, [real_path(folder_after(self.folder, " ".join(words)))] if name == "dir" else words)
+            for name, words in lines
+        ]
 
     def _known(self, files: Files, now: State) -> State:
         """Return the last known state: the files themselves if the node has started from them, or else the note's."""
-        started_s, noted = self.machine.started_s(self.launch.pid), self.noted
+        known = self.note.state(now)
+        if self._are_old(files.acl_paths or files.paths):
+            known = known._replace(users=now.users)
+        if self._are_old([*files.paths, *self.launch.unit_files]):
+            known = known._replace(settings=now.settings, is_partial=False, knows_renames=True)
+        return known
 
-        def are_old(paths: Sequence[str]) -> bool:
-            # A node may have restarted since a killed run, but never from its copy.
-            return self.copy not in paths and all(self.machine.changed_s(it) <= started_s for it in paths)
-
-        users = now.users if are_old(files.acl_paths or files.paths) else noted.get("users")
-        if are_old([*files.paths, *self.launch.unit_files]):
-            return State(self.salt, now.settings, users)
-        return State(self.salt, noted.get("settings"), users, bool(noted.get("is_partial")))
+    def _are_old(self, paths: Sequence[str]) -> bool:
+        """Return whether the node has started from these files. It may have restarted since a killed run, but not from its copy."""
+        started_s = self.machine.started_s(self.launch.pid)
+        return self.copy not in paths and all(self.machine.changed_s(path) <= started_s for path in paths)
 
     def _vouched_s(self, files: Files, has_unsaved: bool) -> Optional[float]:
         """Return the ctime of the files; ``None`` if an unsaved value may have been saved and then edited out again.
 
         That edit leaves the files as the note has them, so only their time shows it. A copy inherits the answer.
         """
-        noted: Optional[float] = self.noted.get("changed_s")
         if self.copy in files.paths:
-            return noted
+            return self.note.changed_s
         changed_s = max(map(self.machine.changed_s, files.paths))
-        is_untouched = changed_s == noted or changed_s <= self.machine.started_s(self.launch.pid)
+        is_untouched = changed_s == self.note.changed_s or changed_s <= self.machine.started_s(self.launch.pid)
         return changed_s if is_untouched or not has_unsaved else None
 
     def _alone(self, path: str) -> Tuple[Values, Node]:
@@ -227,25 +224,20 @@ class _NodeFiles:
         lines, node = self._resolved(parse(self.machine.read(path))), self.node
         values = saved_values(lines, node, node.salt)
         if any(name == "aclfile" for name, _words in lines):
-            values, running = ({k: it for k, it in them.items() if not is_of_user(k)} for them in (values, node.values))
-            node = node._replace(values=running)
+            return _without_users(values), node._replace(values=_without_users(node.values))
         return values, node
 
     def _judge_copy(self) -> str:
-        copy, then = self.machine.read(self.copy), self.note.get("copy", {})
+        copy = self.machine.read(self.copy)
         may_be_rewrite = has_same_comments(copy, self.machine.read(self.file))
-        then = then if then.get("text") == fingerprint(self.salt, copy) else {}
+        then = self.note.copy if self.note.copy.get("text") == fingerprint(self.salt, copy) else {}
         return judge(self._alone(self.copy)[0], *self._alone(self.file), may_be_rewrite, then, self.salt)
 
-    def _write_note(self, state: State, source: str, included: Sequence[str], changed_s: Optional[float]) -> None:
-        copy = self.note.get("copy", {})
-        if source == self.file:
-            text = fingerprint(self.salt, self.machine.read(source))
-            copy = {"text": text, **circumstances(*self._alone(source), self.salt)}
-        note = {"format": NOTE_FORMAT, "run_id": self.node.run_id, **state._asdict(), "copy": copy}
-        note.update(included=included, changed_s=changed_s)
-        if note != self.note:
-            self.machine.try_to_write(f"{self.file}.redis_ha_note", json.dumps(note), f"{self.file}.redis_ha_new")
+    def _circumstances_of_copy(self, source: str) -> Mapping[str, Any]:
+        if source == self.copy:
+            return self.note.copy
+        text = fingerprint(self.salt, self.machine.read(source))
+        return {"text": text, **circumstances(*self._alone(source), self.salt)}
 
     def _may_rewrite(self, saved: Values, files: Files) -> bool:
         """A rewrite copies each user and module into the main file, and a node does not start with the same one twice."""
@@ -253,16 +245,13 @@ class _NodeFiles:
         return not is_included and self.node.values.get("loadmodule") in (None, saved.get("loadmodule"))
 
     def _settings_of(self, lines: Sequence[Line]) -> List[str]:
-        return [it for it in values_of(lines, "") if it in self.node.values and not is_of_user(it)]
+        return [name for name in values_of(lines, "") if name in self.node.values and not is_of_user(name)]
 
     def _shadowed(self, source: str, files: Files, changed: Sequence[str]) -> List[str]:
         """Return the settings whose edit in an included file has no effect, because a rewrite has saved the old value."""
         _head, signature, tail = self.machine.read(source).partition(SIGNATURE)
-        appended, included, last = (values_of(it, "") for it in (parse(tail), files.included, files.lines))
-        edited = [
-            it
-            for it in self._settings_of(files.included)
-            if included[it] not in (appended.get(it, included[it]), last[it])
-        ]
-        deleted = set(self.noted.get("included", ()) if signature else ()).intersection(last) - {*included, *changed}
+        appended, included, last = (values_of(lines, "") for lines in (parse(tail), files.included, files.lines))
+        overridden = (name for name in self._settings_of(files.included) if included[name] != last[name])
+        edited = [name for name in overridden if included[name] != appended.get(name, included[name])]
+        deleted = set(self.note.included if signature else ()).intersection(last) - {*included, *changed}
         return sorted({*edited, *deleted})

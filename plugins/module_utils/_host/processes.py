@@ -97,13 +97,17 @@ def _read(machine: Machine, folder: str) -> Process:
     )
 
 
+def is_server_program(path: str) -> bool:
+    return bool(_SERVER_NAME.search(path))
+
+
 def _is_server(process: Process) -> bool:
     program = process.words[0].partition(" ")[0]
     # A script has its own name, cut to 15 characters, so that redis-sentinel-wrapper would pass for a Sentinel.
     is_script = any(it.rpartition("/")[2].startswith(process.name) for it in process.words[1:])
     has_name = _SERVER_NAME.match(process.name) and not is_script
     # A process that has ended keeps only its name.
-    return bool(program and (_SERVER_NAME.search(program) or has_name or process.title_port))
+    return bool(program and (is_server_program(program) or has_name or process.title_port))
 
 
 def listening(machine: Machine, pid: str = "self") -> List[Tuple[str, str]]:

@@ -14,9 +14,12 @@ from .machine import Machine
 Properties = Dict[str, str]
 """What ``systemctl show`` has printed about a unit. It is empty without systemd."""
 _STOPPED_WITH_IT = ("RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf")
+_UNIT_FOLDERS = ("/etc/systemd/system", "/run/systemd/system", "/usr/lib/systemd/system")
+_LAST_RELOAD = "/run/systemd/systemd-units-load"
+"""systemd touches this file when it has read its units."""
 _PROPERTIES = (
     "Id,Type,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,TriggeredBy,MainPID,SourcePath,ExecStop,"
-    "ExecStopPost,ExecStart,FragmentPath,DropInPaths,Result,Job,ConditionResult,ConditionTimestampMonotonic,"
+    "ExecStopPost,ExecStartPre,ExecStart,FragmentPath,DropInPaths,Result,Job,ConditionResult,ConditionTimestampMonotonic,"
     + ",".join(_STOPPED_WITH_IT)
 )
 
@@ -44,6 +47,12 @@ def is_changed(unit: Properties) -> bool:
     is_generated = unit.get("UnitFileState") == "generated" and "/init.d/" not in unit.get("SourcePath", "")
     is_broken = unit.get("LoadState") == "bad-setting" or runs_without_file(unit)
     return is_generated or is_broken or unit.get("NeedDaemonReload") == "yes"
+
+
+def _files_of(unit: Properties) -> List[str]:
+    """Return a unit's own files. A generator writes its unit anew at each reload, so only the source of that counts."""
+    files = [unit.get("SourcePath") or unit.get("FragmentPath", ""), *unit.get("DropInPaths", "").split()]
+    return [file for file in files if not file.startswith("/run/systemd/generator")]
 
 
 class Units:
@@ -79,16 +88,31 @@ class Units:
         machine, unit = self._machine, self[name]
         if not machine.may(f"/proc/{unit['MainPID']}"):
             return False
-        # A generator writes its unit anew at each reload.
-        source = unit.get("SourcePath", "")
-        files = [source or unit.get("FragmentPath", ""), *unit.get("DropInPaths", "").split()]
-        files = [it for it in files if not it.startswith("/run/systemd/generator")]
-        variables = [it for file in files for it in re.findall(r"(?m)^EnvironmentFile=-?(\S+)", machine.read(file))]
+        files = _files_of(unit)
+        variables = [path for file in files for path in re.findall(r"(?m)^EnvironmentFile=-?(\S+)", machine.read(file))]
         # Only its folder shows that a drop-in has been deleted.
-        folders = [f"{it}.d" for it in (f"/etc/systemd/system/{unit['Id']}", source) if it]
-        paths = filter(machine.may, [*files, *variables, *folders])
+        folders = [f"{file}.d" for file in (f"/etc/systemd/system/{unit['Id']}", unit.get("SourcePath")) if file]
         started_s = machine.started_s(unit["MainPID"])
-        return unit.get("NeedDaemonReload") == "yes" or any(machine.changed_s(it) > started_s for it in paths)
+        return self.awaits_reload(name) or self._has_changed_since([*files, *variables, *folders], started_s)
+
+    def awaits_reload(self, name: str) -> bool:
+        """Return whether a file of a unit has changed since systemd read it.
+
+        From version 255 on, systemd says that of all units when any one was enabled without a reload.
+        """
+        machine, unit = self._machine, self[name]
+        if unit.get("NeedDaemonReload") != "yes":
+            return False
+        files = list(filter(None, _files_of(unit)))
+        if not all(map(machine.may, [_LAST_RELOAD, *files])):
+            return True
+        # systemd lists a new file only after a reload.
+        names = {unit["Id"], re.sub("@.*", "@.service", unit["Id"]), "service"}
+        unlisted = [f"{folder}/{name}{ending}" for folder in _UNIT_FOLDERS for name in names for ending in ("", ".d")]
+        return self._has_changed_since([*files, *unlisted], machine.changed_s(_LAST_RELOAD))
+
+    def _has_changed_since(self, paths: Iterable[str], moment_s: float) -> bool:
+        return any(self._machine.changed_s(path) > moment_s for path in filter(self._machine.may, paths))
 
     def starts_at_boot(self, name: str) -> bool:
         """A unit that is not enabled itself may still be wanted by one that is, or be started by a timer or a socket."""

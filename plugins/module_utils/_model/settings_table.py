@@ -126,30 +126,6 @@ MATTERS: Mapping[str, Setting] = {
 They are compared between versions, too, unless both nodes have their defaults.
 """
 
-DEFAULTS = {
-    **dict.fromkeys(("maxmemory", "maxmemory-clients", "timeout", "min-replicas-to-write", "tls-port"), "0"),
-    **dict.fromkeys(("requirepass", "masterauth", "masteruser", "notify-keyspace-events", "unixsocket"), ""),
-    **dict.fromkeys(("stop-writes-on-bgsave-error", "protected-mode", "replica-read-only"), "yes"),
-    **dict.fromkeys(("replica-ignore-maxmemory", "replica-serve-stale-data", "tls-auth-clients"), "yes"),
-    **dict.fromkeys(("appendonly", "tls-replication", "activedefrag"), "no"),
-    "appendfsync": "everysec",
-    "busy-reply-threshold": "5000",
-    "client-output-buffer-limit normal": "0 0 0",
-    "client-output-buffer-limit pubsub": "33554432 8388608 60",
-    "client-output-buffer-limit replica": "268435456 67108864 60",
-    "client-query-buffer-limit": "1073741824",
-    "cluster-migration-barrier": "1",
-    "databases": "16",
-    "latency-tracking-info-percentiles": "50 99 99.9",
-    "maxclients": "10000",
-    "maxmemory-policy": "noeviction",
-    "min-replicas-max-lag": "10",
-    "proto-max-bulk-len": "536870912",
-    "repl-timeout": "60",
-    "replica-priority": "100",
-}
-"""What every version runs if its file has no such line. A node does not report its defaults."""
-
 DEFAULTS_THAT_DIFFER = {"repl-backlog-size": {"redis": "1048576", "valkey": "10485760"}}
 """The settings of ``MATTERS`` whose default is not the same everywhere, with that of each product."""
 
@@ -218,8 +194,9 @@ NEEDS_RESTART = frozenset(
 )
 """Settings that ``CONFIG SET`` cannot change."""
 
-_OLD_WORDS = (("slave", "replica"), ("ziplist", "listpack"), ("primary", "master"))
+_OLD_WORDS = (("slave", "replica"), ("ziplist", "listpack"), ("primary", "master"), ("_cpulist", "-cpulist"))
 _ALIASES = {
+    "aof_rewrite-cpulist": "aof-rewrite-cpulist",
     "lua-time-limit": "busy-reply-threshold",
     "commandlog-execution-slower-than": "slowlog-log-slower-than",
     "commandlog-slow-execution-max-len": "slowlog-max-len",

@@ -29,6 +29,7 @@ from ansible import constants
 from ansible.plugins import loader
 
 from ...module_utils._host.left_copy import RESUME, SET_ASIDE
+from ...module_utils._host.node_files import COMPARE
 from .._common.play import play_of
 from .._common.results import Result
 from .._guard.catalog import COLLECTION
@@ -40,15 +41,10 @@ from .transport import connect, is_mitogen
 
 _FILES = COLLECTION / "roles/window/files"
 _SOURCES = (
-    *("_model.no_log", "_model.settings_table", "_host.secrets", "_host.machine", "_host.processes", "_host.units"),
-    *(
-        "_host.containers",
-        "_host.directives",
-        "_host.config",
-        "_host.comparison",
-        "_host.left_copy",
-        "_host.node_files",
-    ),
+    *("_model.no_log", "_model.settings_table", "_model.defaults", "_host.secrets", "_host.machine", "_host.processes"),
+    *("_host.units", "_host.containers", "_host.launch", "_host.directives", "_host.config", "_host.saved_values"),
+    *("_host.comparison", "_host.sentinel_file", "_host.left_copy", "_host.note", "_host.save_lines"),
+    *("_host.start_check", "_host.node_files"),
 )
 """What the comparison needs of module_utils, each file after those that it imports."""
 _SEARCHES = (f"command -v {shlex.quote(name)}" for name in ("python3", *constants.INTERPRETER_PYTHON_FALLBACK))
@@ -106,6 +102,7 @@ class HostFiles:
         writes_note: bool,
         left: Sequence[NodeFile] = (),
         of_copy: bool = False,
+        action: str = COMPARE,
     ) -> dict[str, Comparison]:
         """Compare each file, or its copy, with what its server runs. ``left`` has those with a killed run's copy."""
         found, questions = {}, dict[str, list[dict[str, Any]]]()
@@ -117,6 +114,7 @@ class HostFiles:
                     "file": file.path,
                     "pid": str(file.pid),
                     "is_sentinel": file.is_sentinel,
+                    "action": action,
                 }
                 asked |= {"container": file.in_container.partition(" ")[0], "has_left_copy": file in left}
                 asked |= {"running": values if file.is_sentinel else {**values, "salt": self.salt}}

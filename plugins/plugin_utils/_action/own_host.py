@@ -272,7 +272,8 @@ class OwnHostAction(WindowAction):
             # The user's first tasks may gather the facts that a template needs, and an upgrade gathers one.
             if not has_before_tasks:
                 found["refusals" if kind_of(maintenance).only_restarts else "doubts"].append(f"{error}.")
-        return {**found, "maintenance": maintenance, "has_before_tasks": has_before_tasks}
+        hooks = {"has_before_tasks": has_before_tasks, "has_after_tasks": bool(options["after_tasks"])}
+        return {**found, "maintenance": maintenance, **hooks}
 
     def _reload(self, *units: str) -> str:
         """Reload systemd, which must then be able to load the ``units``. Return why that has failed, or an empty text."""

@@ -36,13 +36,16 @@ def as_typed(name: str, value: str) -> str:
     return " ".join(map(with_unit, value.split()))
 
 
-def _described(it: Difference) -> str:
-    runs, saved = as_typed(it.name, it.runs), as_typed(it.name, it.saved) or "its default"
-    return printable(f"{it.name} {runs} -> {saved}" if runs and runs != saved else it.name) + _KINDS.get(it.kind, "")
+def described(difference: Difference) -> str:
+    """Return a difference as in ``maxmemory 1gb -> 2gb (unsaved)``. Of a secret, it has only the name."""
+    name = difference.name
+    runs, saved = as_typed(name, difference.runs), as_typed(name, difference.saved) or "its default"
+    change = f"{name} {runs} -> {saved}" if runs and runs != saved else name
+    return printable(change) + _KINDS.get(difference.kind, "")
 
 
-def _listed(differences: Iterable[Difference]) -> str:
-    return abridged(dict.fromkeys(map(_described, differences)), _MOST_NAMED)
+def listed(differences: Iterable[Difference]) -> str:
+    return abridged(dict.fromkeys(map(described, differences)), _MOST_NAMED)
 
 
 def _of_users(differences: Iterable[Difference]) -> str:
@@ -62,23 +65,31 @@ def _of_host(comparisons: Sequence[Comparison]) -> Iterator[str]:
         proviso = "" if is_sure else _PROVISO
         unsaved = [it for it in changed if it.kind in _KINDS]
         advice = f". To keep an unsaved value, first put it into redis.conf{_of_users(unsaved)}" if unsaved else ""
-        yield f"a restart will change {_listed(changed)}{proviso}{advice}"
-    if any(it.ignores_requirepass for it in comparisons):
-        yield (
-            "requirepass will not change the password of the user default, because its line 'user default' or an "
-            "aclfile overrides it. Each rewrite adds that line"
-        )
+        yield f"a restart will change {listed(changed)}{proviso}{advice}"
     if names := dict.fromkeys(it.name for it in found if it.kind == OVERRIDDEN):
         yield f"the command line overrides {abridged(names)}, so the value in redis.conf has no effect"
     for fault in dict.fromkeys(it.fault for it in comparisons if it.fault and not it.is_sentinel):
         yield f"the run cannot tell what a restart will change, because {fault}"
 
 
+def ignored_passwords(answers: Iterable[Answer]) -> list[str]:
+    """Warn of each ``requirepass`` that no restart makes the password."""
+    found = []
+    for answer in answers:
+        files = (seen.is_sentinel for seen in answer.comparisons.values() if seen.ignores_requirepass)
+        found += [(answer.item.host, "sentinel.conf" if is_sentinel else "redis.conf") for is_sentinel in set(files)]
+    return [
+        f"On {abridged(hosts)}, requirepass in {file} has no effect, because the line 'user default' or an aclfile "
+        "decides the password. Each rewrite adds that line. Change the password there too."
+        for file, hosts in sorted(grouped(found).items())
+    ]
+
+
 def erased_sentinel_edits(answers: Iterable[Answer]) -> Iterator[str]:
     """Name the pending edits of the Sentinels on hosts that are not maintained, which a switchover erases."""
     for answer in answers:
         if edits := [it for server in answer.comparisons.values() if server.is_sentinel for it in server.differences]:
-            yield f"{answer.item.host}: the next switchover or failover erases {_listed(edits)} from sentinel.conf. Use SENTINEL SET"
+            yield f"{answer.item.host}: the next switchover or failover erases {listed(edits)} from sentinel.conf. Use SENTINEL SET"
 
 
 def only_in_memory(file: str, comparison: Comparison) -> Iterator[str]:
@@ -95,4 +106,4 @@ def only_in_memory(file: str, comparison: Comparison) -> Iterator[str]:
         if (is_in_aclfile or comparison.may_rewrite) and all(it.kind != PENDING for it in found):
             remedy = f"{remedy}. If nobody has edited the file, {command} on the node saves them"
         proviso = "" if is_in_aclfile or comparison.has_command_line else _PROVISO
-        yield f"the node differs from {place}, so a restart will change {_listed(dropped)}{proviso}. {remedy}."
+        yield f"the node differs from {place}, so a restart will change {listed(dropped)}{proviso}. {remedy}."

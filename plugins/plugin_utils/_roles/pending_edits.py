@@ -17,6 +17,8 @@ from dataclasses import dataclass, field, replace
 from typing import Protocol
 
 from ...module_utils._host.comparison import OVERRIDDEN
+from ...module_utils._host.node_files import CHECK_START
+from ...module_utils._input.secrets import printable
 from .._common.results import NOT_KNOWN_WHY, Result
 from .._records.parser import Message, parse_lines
 
@@ -91,6 +93,11 @@ class Comparison:
 
     Attributes:
         fault: Why they were not compared.
+        new_values: The value that each setting or login which differs has after a restart; a secret as a salted hash.
+        new_master_login: The ``user`` and the hashed ``password`` for its master, if a restart changes them.
+        save_line: The one line that must replace the ``save`` lines of its redis.conf before a restart, if any must.
+        has_started_from_files: Whether nothing has touched its files since it started.
+        start_fault: Why it would not start from its files. Only the action ``CHECK_START`` tells that.
         is_unedited: Whether the node's redis.conf is known to have no pending edit.
         knows_every_edit: Whether the last known state is whole, so that even a deleted line is among the differences.
         saved_master: The ``host:port`` of its last ``replicaof``. With ``has_included_role``, an included file has one.
@@ -104,6 +111,11 @@ class Comparison:
     fault: str = ""
     is_sentinel: bool = False
     differences: tuple[Difference, ...] = ()
+    new_values: Mapping[str, str] = field(default_factory=dict)
+    new_master_login: Mapping[str, str] = field(default_factory=dict)
+    save_line: str = ""
+    has_started_from_files: bool = False
+    start_fault: str = ""
     is_unedited: bool = False
     knows_every_edit: bool = False
     saved_master: str = ""
@@ -145,6 +157,10 @@ class Answer:
         """Return whether the host has answered, and the script has not missed this file."""
         return not self.failure and (file.path not in self.files.unreachable or file.path in self.files.read_only)
 
+    def may_replace(self, path: str) -> bool:
+        """Return whether both the run and the node may replace a file."""
+        return path in self.files.kept and path not in self.files.read_only
+
     def comparison(self, file: NodeFile) -> Comparison:
         return self.comparisons.get(file.address, Comparison())
 
@@ -166,8 +182,19 @@ class Hosts(Protocol):
     def copy(self, files: Sequence[NodeFile], running: Result) -> list[Answer]:
         """Copy the files, and compare them."""
 
+    def compare(
+        self, files: Iterable[NodeFile], running: Result, writes_note: bool, *, action: str
+    ) -> dict[str, Comparison]:
+        """Do an action of _host/node_files.py for each file, and return the answers by address."""
+
     def run_script(self, actions: Mapping[NodeFile, str]) -> list[Answer]:
         """Run an action of the script for each file."""
+
+
+def start_faults(hosts: Hosts, files: Iterable[NodeFile], running: Result) -> dict[str, str]:
+    """Return the nodes that would not start from their ``files``, each with the reason, by address."""
+    answers = hosts.compare(files, running, False, action=CHECK_START)
+    return {address: printable(answer.start_fault) for address, answer in answers.items() if answer.start_fault}
 
 
 def script_arguments(actions: Mapping[NodeFile, str]) -> dict[str, list[str]]:

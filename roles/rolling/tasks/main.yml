@@ -43,7 +43,7 @@
 
     - name: Find the hosts of the servers
       redis_ha.sentinel.keep:
-        value: "{{ __rolling_asked | combine({'looks': {}, 'answers': []}) | redis_ha.sentinel.decide('rolling_plan') }}"
+        value: "{{ __rolling_asked | combine({'looks': {}, 'answers': [], 'running': {}, 'start_faults': {}}) | redis_ha.sentinel.decide('rolling_plan') }}"
       register: rolling_plan
 
     - name: Pass the options of the run to the hosts

@@ -66,7 +66,7 @@ __rolling_steps_to_finish: [copy_to_finish, finish, put_back] # What an interrup
 # A switchover rewrites redis.conf, which would erase the edits that are waiting for the restart. So the file is copied.
 __rolling_steps_to_check: [check, copy_without_hook]
 # The drain also cordons the host, if that is asked for. If the run stops, the cordon stays.
-__rolling_steps_to_drain: [drain, put_back_with_role, wait_for_aof, watch]
+__rolling_steps_to_drain: [drain, put_back_with_role, join_save_lines, wait_for_aof, watch]
 # These also lift the run's cordon, and take out the role that the run has lent to a read-only redis.conf.
 __rolling_steps_to_release: [prove, restore_sentinel_edits, check_folders, check_takeover, copy_to_uncordon, uncordon, put_back, release]
 # If one host of a batch has further tasks, all of them wait for these.
@@ -91,6 +91,7 @@ __rolling_batch:
   servers: "{{ ansible_play_batch | map('extract', __rolling_plan.servers) | flatten | map(attribute='address') | list }}"
   edits: "{{ __rolling_plan.edits }}"
   sound: "{{ __rolling_plan.sound }}"
+  unjudged: "{{ __rolling_plan.unjudged }}"
 # Before ansible-core 2.19, an import in that file evaluates this again without the host's variables, hence the first test.
 __rolling_maintenance_file: >-
   {{ __rolling_hooks.files.maintenance_tasks

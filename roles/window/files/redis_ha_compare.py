@@ -15,9 +15,9 @@ import types
 import zlib
 
 
-def run_command(words, environ_update, **_options):
+def run_command(words, environ_update, data, **_options):
     """Stand in for that method of ``AnsibleModule``."""
-    pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
+    pipes = {"input": data or b"", "stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
     done = subprocess.run(words, env={**os.environ, **environ_update}, check=False, **pipes)
     return done.returncode, done.stdout, done.stderr
 

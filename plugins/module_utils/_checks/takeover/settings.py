@@ -20,14 +20,15 @@ from ..._model.settings_table import (
     NEEDS_RESTART,
     ON_OR_OFF,
     consequence_within_a_version,
-    misses_events,
 )
-from ..._model.snapshot import NodeView, is_loopback
+from ..._model.snapshot import NodeView
+from ..._model.usage import has_no_effect, proof_of_harm
 from ..._state.eligibility import NEARLY_FULL, NO_EVICTION
 from ..._state.markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
 from ..._state.saving import how_to_save, lacks_config_file
 from ..difference import Difference, Pair, Weight, counter, shown
 from ..persistence import PERSISTENCE
+from .usage import usage_of
 
 SETTINGS = "takeover_settings"
 
@@ -97,51 +98,22 @@ def _assess_setting(pair: Pair, name: str, master: str, replica: str) -> tuple[W
         )
     if evidence := _evidence(pair, name):
         return Weight.CRITICAL, f"{setting.consequence}, and {evidence}"
-    return Weight.SLIGHT if _has_no_effect(pair, name) else Weight.HARMFUL, setting.consequence
-
-
-def _has_no_effect(pair: Pair, name: str) -> bool:
-    """Return whether another setting makes this one harmless, as ``appendonly no`` does for ``appendfsync``."""
-    if name == "appendfsync":
-        return pair.values("appendonly") != ("yes", "yes")
-    if name == "save":
-        return pair.values("appendonly")[1] == "yes"
-    return name in ("maxmemory-policy", "replica-ignore-maxmemory") and pair.values("maxmemory")[1] == "0"
+    is_harmless = has_no_effect(name, pair.of_master.settings or {}, pair.of_replica.settings or {})
+    return Weight.SLIGHT if is_harmless else Weight.HARMFUL, setting.consequence
 
 
 def _evidence(pair: Pair, name: str) -> str:
     """Say why this setting of the replica is certain to do harm, or return an empty string."""
-    master, clients = pair.master, pair.of_master.clients
     if name in SAVING:
         saves_nothing = (pair.values("appendonly")[1], pair.values("save")[1]) == ("no", "")
         only_snapshots = "the replica has no append-only file" if name == "appendonly" else ""
         return "the replica saves nothing to disk" if saves_nothing else only_snapshots
-    if name in ("port", "tls-port"):
-        # A client on the master's own host, such as an exporter, does not follow the master to another one.
-        rows = (row for row in (clients.rows if clients else ()) if row.local_port == pair.values(name)[0])
-        is_used = any(is_loopback(master.address.host) or not is_loopback(row.host) for row in rows)
-        return "clients are connected to that port of the master now" if is_used else ""
-    if name == "notify-keyspace-events":
-        is_missed = any(misses_events(*pair.values(name), it) for it in pair.of_master.keyspace_channels)
-        return "a client has subscribed to such events on the master now" if is_missed else ""
     if name == "maxmemory-policy":
         limit = pair.replica.number("maxmemory")
-        full = limit and counter(master, "used_memory") > NEARLY_FULL * limit
-        return (
-            "the master never evicts, and its used_memory is near or above the replica's maxmemory"
-            if full and pair.values(name)[0] == NO_EVICTION
-            else ""
-        )
-    carried, text = {
-        "maxclients": (
-            counter(master, "connected_clients") + counter(master, "connected_slaves"),
-            "has {} connections",
-        ),
-        "client-query-buffer-limit": (counter(master, "client_recent_max_input_buffer"), "gets requests of {} bytes"),
-        "databases": (clients.highest_database + 1 if clients else 0, "has a client that needs {} databases"),
-    }.get(name, (0, ""))
-    limit_text = pair.values(name)[1]
-    return f"the master {text.format(carried)}" if limit_text.isdecimal() and carried > int(limit_text) else ""
+        is_full = limit and counter(pair.master, "used_memory") > NEARLY_FULL * limit
+        if is_full and pair.values(name)[0] == NO_EVICTION:
+            return "the master never evicts, and its used_memory is near or above the replica's maxmemory"
+    return proof_of_harm(name, *pair.values(name), usage_of(pair.master, pair.of_master))
 
 
 def _remedy(pair: Pair, name: str) -> str:

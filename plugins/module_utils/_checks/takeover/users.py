@@ -13,8 +13,8 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Iterator
 
-from ..._model.profile import RULES_AS_GIVEN, User
-from ..._model.snapshot import is_loopback
+from ..._model.profile import RULES_AS_GIVEN, Profile, User
+from ..._model.snapshot import NodeView, is_loopback
 from ..._state.saving import how_to_save
 from ..difference import Difference, Pair, Weight, shown
 
@@ -102,7 +102,7 @@ def _difference(pair: Pair, name: str, finding: Finding) -> Difference:
         if master != "missing"
         else f"Create the user on the master, too. Or on {pair.replica.address}: ACL DELUSER {user}"
     )
-    if less and _is_agent(pair, name):
+    if less and is_agent(name, pair.master, pair.of_master) and name != pair.values("masteruser")[1]:
         # Such a user often has a password of its own on each host, and copying the master's would lock its agent out.
         weight, consequence = Weight.SLIGHT, f"{consequence}, but it may touch no key"
         remedy = (
@@ -112,21 +112,23 @@ def _difference(pair: Pair, name: str, finding: Finding) -> Difference:
     return Difference(USERS, weight, setting, master, replica, consequence, f"{remedy}. {_how_to_save_users(pair)}")
 
 
-def _is_agent(pair: Pair, name: str) -> bool:
+def is_agent(name: str, master: NodeView, profile: Profile) -> bool:
     """Return whether a user of the master can reach no data, and nobody who would follow the master logs in with it."""
-    user, clients = (pair.of_master.users or {}).get(name), pair.of_master.clients
+    user, clients = (profile.users or {}).get(name), profile.clients
     if user is None or clients is None or user.more:
         return False
     grants = _granted(user.commands)
     only_monitors = bool(grants) and all({it, it.partition("|")[0]} & _MONITORING_RULES for it in grants)
     may_use_keys = bool(user.keys) and not only_monitors
     may_use_channels = user.channels != frozenset() and not _PUBSUB_RULES.isdisjoint(user.commands)
+    if may_use_keys or may_use_channels:
+        return False
     # A client on the master's own host, such as an exporter, stays with that node.
     hosts = (row.host for row in clients.rows if row.user == name and "U" not in row.flags)
-    own = pair.master.address.host
+    own = master.address.host
     is_connected = any(is_loopback(own) or not (is_loopback(host) or host == own) for host in hosts)
-    of_servers = {*clients.of_sentinels, *(it for it in pair.values("masteruser") if it)}
-    return not (may_use_keys or may_use_channels or is_connected or name in of_servers)
+    is_of_servers = name in clients.of_sentinels or name == (profile.settings or {}).get("masteruser")
+    return not (is_connected or is_of_servers)
 
 
 def _how_to_save_users(pair: Pair) -> str:

@@ -35,6 +35,7 @@ class Batch:
         run_began_s: When the whole run began, which identifies it.
         servers: The addresses of the servers on the hosts.
         sound: The masters in which the pre-check of the run has found nothing that a drain would repair.
+        unjudged: The hosts whose restarts the plan could not judge yet.
     """
 
     hosts: tuple[str, ...]
@@ -50,6 +51,7 @@ class Batch:
     servers: tuple[str, ...]
     edits: Edits
     sound: tuple[str, ...]
+    unjudged: tuple[str, ...]
 
     @property
     def attempt_id(self) -> str:

@@ -12,10 +12,10 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from ....module_utils._host.comparison import PENDING, is_of_user
+from ....module_utils._host.comparison import PENDING, UNKNOWN, UNSAVED, is_of_user
 from ....module_utils._model.abridged import abridged
 from ..._records.health import Health
 from ..._records.parser import parse
@@ -25,6 +25,14 @@ from .state_file import Record
 
 FIT_REPLICAS = "fit_replicas"
 _USERS = "takeover_users"
+_SETTINGS_BEHIND = {
+    **dict.fromkeys(("target_too_small", "used memory"), ("maxmemory", "maxmemory-policy")),
+    "keys": ("replica-ignore-maxmemory", "replica-read-only"),
+    "target_refuses_writes": ("stop-writes-on-bgsave-error", "save"),
+    "min_replicas": ("min-replicas-to-write", "min-replicas-max-lag"),
+    "replica_priority": ("replica-priority",),
+}
+"""The error of a blocker, or a difference that is not named after a setting -> the settings that can cause it."""
 
 
 @dataclass(frozen=True)
@@ -135,6 +143,21 @@ def judge_batch(
         f"change is meant for this host only, add {FIT_REPLICAS} to waivers."
     )
     return " ".join([*failures, advice]) if failures else "", warnings
+
+
+def dropping_nodes(
+    blockers: Iterable[Blocker], health: Iterable[Health], differences: Mapping[str, Sequence[Difference]]
+) -> list[str]:
+    """Return the replicas that are blocked by a setting or user of which their restart may have dropped an unsaved value."""
+    critical = {node: names for result in health for node, names in result.raw.get("blocking_settings", {}).items()}
+    found = []
+    for blocker in blockers:
+        dropped = {row.name for row in differences.get(blocker.address, ()) if row.kind in (UNSAVED, UNKNOWN)}
+        causes = (blocker.error, *critical.get(blocker.address, ()))
+        blocking = {name for cause in causes for name in _SETTINGS_BEHIND.get(cause, [cause])}
+        if dropped & blocking or (blocker.error == _USERS and any(map(is_of_user, dropped))):
+            found.append(blocker.address)
+    return found
 
 
 def with_edited_users(blocker: Blocker, differences: Iterable[Difference]) -> Blocker:

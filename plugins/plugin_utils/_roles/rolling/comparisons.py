@@ -11,13 +11,14 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import replace
 
-from ....module_utils._host.comparison import PENDING, UNKNOWN, UNSAVED
+from ....module_utils._host.comparison import PENDING
 from ....module_utils._model.wording import with_verb
 from ..._records.health import Topology
 from ..._records.parser import parse
 from . import servers
 from .blocked_replicas import (
     FIT_REPLICAS,
+    dropping_nodes,
     judge_batch,
     other_settings,
     read_blockers,
@@ -25,8 +26,8 @@ from .blocked_replicas import (
     without_priority,
 )
 from .edits import files_of
-from .erased import dropped_values
 from .losses import Change, Stock, changes_between, losses, refused_questions, seen_from_hosts, stock_before
+from .restarts import harm_done
 from .state_file import finish
 from .takedown import replaced_sentinels
 from .turn import Turn
@@ -91,20 +92,16 @@ def check_takeover(turn: Turn) -> None:
     batch, record = turn.batch, turn.record
     changes = changes_between(record.before, now, _master_of(turn))
     _stop_for_losses(turn, changes)
-    masters = {
-        node: topology.masters[name].master for node, name in _master_of(turn).items() if name in topology.masters
-    }
-    connected = {node: it.ever("connected_users") for node, it in changes.items()}
-    _stop_if_harmed(turn, dropped_values(turn, topology.running, masters, connected))
     health = turn.check_health(turn.plan.touched, "before", patience_s=0, with_probes=False)
+    connected = {node: change.ever("connected_users") for node, change in changes.items()}
+    _stop_if_harmed(turn, harm_done(turn, turn.groups(topology), health, connected))
     blockers = read_blockers(health, batch.waivers)
-    blockers += [without_priority(node) for node, it in changes.items() if it.lost("priority")]
-    groups = batch.groups({it.item: it.snapshot for it in health}, record)
+    blockers += [without_priority(node) for node, change in changes.items() if change.lost("priority")]
+    groups = batch.groups({result.item: result.snapshot for result in health}, record)
     later_hosts = [host for host in record.hosts if host not in (*record.done, *batch.hosts)]
-    tolerated = [it.address for it in blockers] if FIT_REPLICAS in batch.waivers else record.blocked_before
-    differences = [(node, it) for node in masters for it in record.differences.get(node, ())]
-    dropping = [node for node, it in differences if it.kind in (UNSAVED, UNKNOWN)]
-    blockers = [with_edited_users(it, record.differences.get(it.address, ())) for it in blockers]
+    tolerated = [blocker.address for blocker in blockers] if FIT_REPLICAS in batch.waivers else record.blocked_before
+    dropping = dropping_nodes(blockers, health, record.differences)
+    blockers = [with_edited_users(blocker, record.differences.get(blocker.address, ())) for blocker in blockers]
     failure, warnings = judge_batch(
         groups, blockers, batch.hosts, later_hosts, tolerated, record.masters.values(), dropping
     )
@@ -112,7 +109,8 @@ def check_takeover(turn: Turn) -> None:
     nodes = (node.address for it in first for node in it.on(batch.hosts))
     # Unless another node has run CONFIG SET, a new value is the user's edit, and no loss.
     doubted = [it for it in nodes if now.abilities.get(it, {}).get("settings_at_run_time", True)]
-    turn.show(warnings or other_settings(health, doubted, [it.name for _node, it in differences if it.kind == PENDING]))
+    differences = (row for node in _master_of(turn) for row in record.differences.get(node, ()))
+    turn.show(warnings or other_settings(health, doubted, [row.name for row in differences if row.kind == PENDING]))
     _stop_if_harmed(turn, failure)
 
 

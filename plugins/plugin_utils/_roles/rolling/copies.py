@@ -20,6 +20,7 @@ from ..._records.health import Topology
 from ..pending_edits import failures
 from .edits import files_of, sentinel_files
 from .groups import MasterGroup, Node
+from .restarts import stop_for_foreseen_harm
 from .state_file import with_differences
 from .turn import Turn
 
@@ -39,6 +40,7 @@ def copy_to_drain(turn: Turn) -> None:
     """Back up the files that the cordon or the switchovers will rewrite."""
     hosts = turn.batch.hosts
     if turn.plan.touched:
+        stop_for_foreseen_harm(turn)
         groups = _copy(
             turn, lambda group: group.nodes if group.master_on(hosts) else group.on(hosts), turn.batch.servers
         )
@@ -85,8 +87,13 @@ def _copy(turn: Turn, rewritten: Callable[[MasterGroup], Iterable[Node]], server
     sentinels = sentinel_files(groups, set(hosts) & set(batch.hosts), batch.edits.mounts)
     answers = turn.files.copy([*files_of(nodes, hosts), *sentinels], topology.running)
     turn.record = with_differences(turn.record, answers, batch.hosts)
-    compared = (row for it in answers if it.item.host in batch.hosts for row in it.comparisons.items())
-    turn.progress.without_aof = tuple(node for node, it in compared if it.turns_on_aof)
+    comparisons = {address: seen for answer in answers for address, seen in answer.comparisons.items()}
+    own = {
+        node: comparisons[node.address] for node in nodes if node.host in batch.hosts and node.address in comparisons
+    }
+    turn.progress.without_aof = tuple(node.address for node, seen in own.items() if seen.turns_on_aof)
+    writable = (node for node in own if node.config_file not in batch.edits.read_only.get(node.host, ()))
+    turn.progress.save_lines = {node.address: own[node].save_line for node in writable if own[node].save_line}
     turn.stop_if("edits", failures(answers))
     return groups
 

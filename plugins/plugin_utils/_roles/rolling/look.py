@@ -131,6 +131,7 @@ class Look:
             ``has_updates`` is the answer, if there is one, and ``upgrade_failure`` says why that has failed.
             ``upgrade_doubts`` names the updates that the package manager may have missed.
         has_before_tasks: Whether the user's tasks run first. They may open the way to the host, or install something.
+        has_after_tasks: Whether the user's tasks run last. They may set values that the restart has dropped.
         is_job: Whether AWX runs the playbook.
         refusals: Cause and remedy for each variable and task file on which the run is sure to fail.
         doubts: Those for their other faults.
@@ -152,6 +153,7 @@ class Look:
     upgrade_failure: str
     upgrade_doubts: tuple[str, ...]
     has_before_tasks: bool
+    has_after_tasks: bool
     is_local: bool
     is_job: bool
     refusals: tuple[str, ...]
@@ -344,6 +346,14 @@ def servers_left_running(look: Look) -> list[Server]:
     if look.has_default_services:
         return [server for server in others if look.facts.systemd and not look.service_of(server)]
     return [server for server in others if services and look.unit_around(server)]
+
+
+def restarts_nodes(look: Look) -> bool:
+    """Return whether the maintenance may restart a node of the host. The user's ``rolling_services`` may have only Sentinels."""
+    if look.has_default_services or not look.kind.restarts:
+        return True
+    nodes = {server for server in look.servers if not server.is_sentinel}
+    return bool(look.restarts) and not nodes.issubset(servers_left_running(look))
 
 
 def disabled_units(look: Look) -> list[str]:

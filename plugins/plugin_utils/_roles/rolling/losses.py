@@ -69,6 +69,9 @@ class Row(NamedTuple):
     message: str
     matters: Callable[[Change, str], bool] = lambda _change, _name: True
 
+    def lost(self, change: Change) -> list[str]:
+        return [name for name in change.lost(self.kind) if self.matters(change, name)]
+
 
 _NO_SAVING = (
     "{names} was on before, and is now off on {servers}. If it was set only with CONFIG SET, which a restart drops, put "
@@ -77,10 +80,13 @@ _NO_SAVING = (
 _SAVE_USERS = "If it was set only with ACL SETUSER, which a restart drops, set it again, and save it on every"
 _SAVE_ON_SENTINELS = f"{_SAVE_USERS} Sentinel: with ACL SAVE if that has an aclfile, or else with SENTINEL FLUSHCONFIG."
 _SETTINGS, _ACL = "takeover_settings", "sentinel_acl"
-TABLE = (
+PERSISTENCE = (
     Row("appendonly", (_SETTINGS, "persistence"), _NO_SAVING),
     # An append-only file has all that a snapshot would have.
-    Row("save", (_SETTINGS, "persistence"), _NO_SAVING, lambda it, _name: not it.now["appendonly"]),
+    Row("save", (_SETTINGS, "persistence"), _NO_SAVING, lambda change, _name: not change.now["appendonly"]),
+)
+TABLE = (
+    *PERSISTENCE,
     Row(
         "dir",
         ("dir_writable",),
@@ -210,7 +216,7 @@ def losses(changes: Mapping[str, Change], waivers: Collection[str]) -> list[str]
     """Return a message for each row of the table that stops the run."""
     found = []
     for row in (row for row in TABLE if not any(it in waivers for it in row.waivers)):
-        lost = [(server, name) for server, it in changes.items() for name in it.lost(row.kind) if row.matters(it, name)]
+        lost = [(server, name) for server, change in changes.items() for name in row.lost(change)]
         if lost:
             servers, names = (dict.fromkeys(it) for it in zip(*lost))
             listed = abridged(it.upper() if row.kind == "commands" else it for it in names)

@@ -24,7 +24,7 @@ from ..._common.results import OF_A_SWITCHOVER, Result
 from ..._records.health import Health
 from ..._records.parser import parse
 from ..checks import CURED_BY_A_MOVE
-from ..differences import erased_sentinel_edits, restart_lines
+from ..differences import erased_sentinel_edits, ignored_passwords, restart_lines
 from ..kinds import READY_MADE, kind_of
 from ..pending_edits import Answer
 from .blocked_replicas import Repair, hidden_losses, plan_repairs, read_blockers, reopen_hosts
@@ -40,7 +40,9 @@ from .edits import (
     unsaved_role_warnings,
     with_mounts,
 )
+from .forecast import BROKEN_CONFIG, Forecast, Observed, Turns, checks_start, forecast, touched_nodes
 from .groups import MasterGroup, Node, RefusalError, Sentinel, cordoned_hosts, read_groups, with_stopped_sentinels
+from .harms import usage_by_master
 from .inventory import (
     hosts_found_indirectly,
     limit_warnings,
@@ -49,7 +51,7 @@ from .inventory import (
     wanted_hosts,
     warn_of_unmatched_sentinels,
 )
-from .look import Server
+from .look import Server, restarts_nodes
 from .losses import seen_by_plan, seen_from_hosts
 from .obstacles import (
     after_deadline,
@@ -104,6 +106,8 @@ class Plan:
         digests: The state file's key of that name.
         servers: Host -> the servers about which it is asked. ``files`` has their files, until those are compared.
         unmatched_pids: The PIDs of the Sentinels that match no inventory host.
+        to_parse: The nodes whose servers are to parse their files, before the plan is made for the last time.
+        unjudged: The hosts whose restarts can be judged only at their turn.
         batches: The hosts that go down together, in their ``order``. ``serial`` has the size of each batch.
         interrupted: The hosts at which an interrupted run has left a switchover or a copy of a file.
         sound: The masters whose pre-check has found nothing to repair.
@@ -122,6 +126,8 @@ class Plan:
     files: list[dict[str, Any]] = field(default_factory=list)
     sentinels: list[str] = field(default_factory=list)
     unmatched_pids: list[str] = field(default_factory=list)
+    to_parse: list[str] = field(default_factory=list)
+    unjudged: list[str] = field(default_factory=list)
     batches: list[list[str]] = field(default_factory=list)
     order: list[str] = field(default_factory=list)
     serial: list[int] = field(default_factory=lambda: [1])
@@ -197,6 +203,32 @@ class _Start:
         own = [host for host in self.record.hosts if looks.get(host, self.inputs).maintenance not in READY_MADE]
         return [replace(answer, has_own_tasks=answer.item.host in own) for answer in self.inputs.answers]
 
+    @functools.cached_property
+    def ready_made(self) -> list[str]:
+        """The hosts that are left, apart from those on which the user's own tasks do the maintenance."""
+        looks = self.inputs.looks
+        return [host for host in self.left if host in looks and looks[host].maintenance in READY_MADE]
+
+    @functools.cached_property
+    def unjudged(self) -> list[str]:
+        """Those of them whose files may still change, or all if a refusal would leave a node down or a switchover half done."""
+        must_resume = self.record.pending or any(group.is_down_on(self.record.in_hand) for group in self.groups)
+        return [host for host in self.ready_made if must_resume or self.inputs.looks[host].has_before_tasks]
+
+    @functools.cached_property
+    def forecast(self) -> Forecast:
+        """The harm that the restarts would do."""
+        inputs = self.inputs
+        seen = Observed(
+            self.mounted_groups, self.answers, inputs.running, usage_by_master(inputs.health), inputs.start_faults
+        )
+        turns = Turns(
+            hosts=[host for host in self.left if host not in inputs.looks or restarts_nodes(inputs.looks[host])],
+            predictable=[host for host in self.ready_made if host not in self.unjudged],
+            with_after_tasks=[host for host, look in inputs.looks.items() if look.has_after_tasks],
+        )
+        return forecast(seen, turns, inputs.waivers)
+
     def answers_of(self, hosts: Collection[str]) -> list[Answer]:
         return [answer for answer in self.answers if answer.item.host in hosts]
 
@@ -237,7 +269,10 @@ def _find_start(inputs: PlanInput, look_up: LookUp) -> _Start:
     record, is_resumed = _starting_record(inputs, wanted, groups)
     of_state_file = _state_file_lines(inputs, record, is_resumed)
     record, of_hosts = with_due_hosts(record, inputs.looks, inputs.answers, inputs.resume_with_new_hosts)
-    repairs = plan_repairs(groups, inputs.health, inputs.waivers, record.hosts)
+    # A restart repairs nothing on a host that already runs its files.
+    up_to_date = record.done if kind_of(inputs.maintenance).compares else ()
+    hopeful = [host for host in record.hosts if host not in up_to_date]
+    repairs = plan_repairs(groups, inputs.health, inputs.waivers, hopeful)
     record = reopen_hosts(record, repairs)
     return _Start(inputs, groups, resolved, record, is_resumed, repairs, [*of_state_file, *of_hosts])
 
@@ -253,9 +288,12 @@ def _obstacles_of_the_run(start: _Start) -> list[str]:
 def _obstacles_of_the_nodes(start: _Start) -> list[str]:
     inputs = start.inputs
     not_begun = set(start.left) - set(start.record.in_hand)
+    # A missing include also keeps the run from comparing, and a restart is no way out of that.
+    broken = {harm.host for harm in start.forecast.sure if BROKEN_CONFIG in harm.waivers}
     return [
         *hidden_losses(start.groups, inputs.health, inputs.waivers, start.left),
-        *lasting_doubts(inputs.looks, inputs.answers, not_begun),
+        *lasting_doubts(inputs.looks, inputs.answers, not_begun - broken),
+        *start.forecast.refusals,
     ]
 
 
@@ -274,8 +312,15 @@ def _questions(start: _Start) -> Plan:
         servers=_servers(start.groups, start.visited, start.record),
         files=list(map(asdict, files)),
         sentinels=_sentinel_addresses(start.groups),
+        to_parse=_nodes_to_parse(start),
         unmatched_pids=[str(sentinel.process.pid) for sentinel in sentinels if not sentinel.host],
     )
+
+
+def _nodes_to_parse(start: _Start) -> list[str]:
+    judged = (host for host in start.ready_made if host not in start.unjudged)
+    is_needed = any(checks_start(start.inputs.looks[host].kind) for host in judged)
+    return touched_nodes(start.answers) if is_needed else []
 
 
 def _sentinel_addresses(groups: Sequence[MasterGroup]) -> list[str]:
@@ -298,6 +343,7 @@ def _accepted(start: _Start, order: list[list[str]], of_hosts: Sequence[str]) ->
     is_idle = not (start.is_resumed or record.hosts)
     return replace(
         _questions(start),
+        unjudged=start.unjudged,
         batches=order,
         order=in_turn,
         serial=[len(batch) for batch in order] or [1],
@@ -351,7 +397,7 @@ def _warnings(start: _Start, in_turn: Sequence[str]) -> list[str]:
     warnings += warn_of_unmatched_sentinels(start.groups)
     warnings += [repair.warning for repair in start.repairs]
     warnings += [f"Warning: {obstacle}" for obstacle in shared_machine_obstacles(start.groups, in_turn)]
-    return warnings
+    return [*warnings, *start.forecast.warnings]
 
 
 def _doubts(start: _Start, in_turn: Sequence[str]) -> list[str]:
@@ -360,6 +406,7 @@ def _doubts(start: _Start, in_turn: Sequence[str]) -> list[str]:
     return [
         *unsaved_role_warnings(groups, start.answers, in_turn, inputs.rewrite_config),
         *shadowed_edits(start.answers),
+        *ignored_passwords(start.answers_of((*in_turn, *start.record.skipped))),
         *failed_save_warnings(inputs.masters, groups, in_turn),
         *limit_warnings(groups, in_turn, inputs.selected),
     ]

@@ -35,6 +35,8 @@ class PlanInput:
         failure: Why the Sentinels could not be queried; empty if they could.
         health: The pre-check of each master.
         answers: What each host has shown about its servers' files.
+        running: What the nodes run, by address. Secrets are salted hashes.
+        start_faults: Address of a node -> why it would not start from its files.
     """
 
     maintenance: str
@@ -66,3 +68,5 @@ class PlanInput:
     failure: str
     health: tuple[Health, ...]
     answers: tuple[Answer, ...]
+    running: Result
+    start_faults: Mapping[str, str]

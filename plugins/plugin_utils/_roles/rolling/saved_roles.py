@@ -31,8 +31,7 @@ def wrong_roles(
         if not seen or seen.fault or answer.files.copied or not _is_wrong(seen.saved_master, node, group, hosts):
             continue
         wrong = f"{node.config_file} would restart the node in another role than it has"
-        is_writable = node.config_file in answer.files.kept and node.config_file not in answer.files.read_only
-        if may_write and is_writable and not seen.has_included_role:
+        if may_write and answer.may_replace(node.config_file) and not seen.has_included_role:
             files += [replace(it, master=node.follows or NO_MASTER) for it in files_of([node], [node.host])]
             said += [(node.host, f"{wrong}, so a real run corrects its replicaof.")]
         else:

@@ -41,6 +41,7 @@ class Progress:
         stage: Where the first failure happened, as a key of ``STAGES``. ``failure`` is its message.
         copied: The nodes whose redis.conf is still to be restored.
         without_aof: The nodes on the hosts whose files say ``appendonly yes``, and that run without it.
+        save_lines: Address of a node on the hosts -> the line that must replace its ``save`` lines before it restarts.
         watcher: What finds the watcher of the nodes again.
         doubts: The nodes that may have lost writes at their restart, by the key under which the visit records them.
         held: The nodes that the watcher has held, because they have taken writes as second masters.
@@ -61,6 +62,7 @@ class Progress:
     failure: str = ""
     copied: tuple[Node, ...] = ()
     without_aof: tuple[str, ...] = ()
+    save_lines: Mapping[str, str] = field(default_factory=dict)
     watcher: Result = field(default_factory=dict)
     doubts: Result = field(default_factory=dict)
     held: tuple[Held, ...] = ()

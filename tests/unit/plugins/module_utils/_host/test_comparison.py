@@ -11,13 +11,9 @@ import json
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._host import left_copy
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.comparison import (
-    OTHER_LINES,
-    Node,
     State,
     compare,
     learned,
-    saved_values,
-    sentinel_edits,
     state_of,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.directives import (
@@ -26,11 +22,21 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.directives
     parse,
     values_of,
 )
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.saved_values import (
+    OTHER_LINES,
+    Node,
+    saved_values,
+    typed_defaults,
+)
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.sentinel_file import overrides_requirepass, (
+    sentinel_edits,
+)
 
-STOCK = """maxmemory 0;maxmemory-policy noeviction;timeout 0;hz 10;save 3600 1;requirepass "";loglevel notice;daemonize no
-notify-keyspace-events "";hash-max-listpack-entries 128;replica-priority 100;min-replicas-to-write 0;maxclients 10000
+STOCK = """maxmemory 0;maxmemory-policy noeviction;timeout 0;hz 10;save 3600 1 300 100 60 10000;requirepass "";loglevel notice;daemonize no
+notify-keyspace-events "";hash-max-listpack-entries 512;search-timeout 500;replica-priority 100;min-replicas-to-write 0;maxclients 10000
 dbfilename dump.rdb;acl-pubsub-default resetchannels;latency-tracking-info-percentiles 50 99 99.9;unixsocketperm 0
 client-output-buffer-limit normal 0 0 0 slave 268435456 67108864 60 pubsub 33554432 8388608 60
+oom-score-adj no;server-cpulist "";repl-backlog-size 1048576;protected-mode yes
 user default on nopass sanitize-payload ~* &* +@all"""
 SECRET = hashlib.sha256("gänse füßchen".encode()).hexdigest()
 WITH_SECRET = f'requirepass "gänse füßchen";user default on #{SECRET} ~* &* +@all'
@@ -42,7 +48,7 @@ def lines(text):
 
 def node(runs="", may_have_set=True, **more):
     values = {**values_of(lines(STOCK), "salt"), **values_of(lines(runs), "salt")}
-    return Node("id", "salt", values, {"save": "3600 1"}, may_have_set, may_have_set, **more)
+    return Node("id", "salt", values, (7, 0), may_have_set, may_have_set, **more)
 
 
 def kinds(then, now, runs, options=(), rewritten="", **more):
@@ -77,6 +83,12 @@ def kinds(then, now, runs, options=(), rewritten="", **more):
         ("replicaof 192.0.2.1 6379", ""),
         ("replica-priority 50", "replica-priority 2000000050;min-replicas-to-write 2000000000"),
         ("daemonize yes", ""),
+        ('user app on >"gänse füßchen"', f"user app on #{SECRET}"),
+        (f"user app on >old '>gänse füßchen' <old >x !{hashlib.sha256(b'x').hexdigest()}", f"user app on #{SECRET}"),
+        ("hz 1000", "hz 500"),
+        ("oom-score-adj Relative", "oom-score-adj yes"),
+        ("notify-keyspace-events KEAn", "notify-keyspace-events AKE"),
+        ("server_cpulist 0-3", "server-cpulist 0-3"),
         ("rename-command KEYS '';no-such-thing 1", ""),
     ],
 )
@@ -104,8 +116,20 @@ def test_file_from_which_the_node_has_started_has_no_difference(typed, runs):
         (None, "hz 20", "", {"hz": "unknown"}),
         (None, "", "maxmemory 5", {"maxmemory": "unknown"}),
         ("hz 10;timeout 0", "timeout 5;hz 10", "hz 20", {"hz": "unsaved", "timeout": "pending"}),
-        pytest.param("", "user default on nopass ~* &* +@all;save 3600 1", "", {}, id="a rewrite adds lines"),
-        pytest.param("user default on nopass ~* &* +@all;save 3600 1", "", "", {}, id="a template takes them out"),
+        pytest.param(
+            "",
+            "user default on nopass ~* &* +@all;save 3600 1;save 300 100;save 60 10000",
+            "",
+            {},
+            id="a rewrite adds lines",
+        ),
+        pytest.param(
+            "user default on nopass ~* &* +@all;save 3600 1;save 300 100;save 60 10000",
+            "",
+            "",
+            {},
+            id="a template takes them out",
+        ),
         pytest.param("list-max-ziplist-value 64", "# ??? list-max-ziplist-value 64", "", {}, id="an obsolete line"),
         pytest.param("hz 10", "hz 10", "hz ********", {}, id="Ansible has masked the value"),
     ],
@@ -136,7 +160,8 @@ def test_newer_file_is_known_in_the_lines_that_the_node_runs_and_as_a_whole_only
     now, saved = state_of(lines(file), (), running, "note"), saved_values(lines(file), running, "salt")
     known = learned(State("note"), now, saved, running, found, bool(rewritten))
     later = {it.name: it.kind for it in compare(lines(file), (), node("hz 20;user app on"), known)}
-    assert (known == now, later["hz"], later["user app"]) == (is_whole, "unsaved", "unsaved")
+    assert not known.is_whole, "no rewrite shows a rename-command that was added or deleted"
+    assert (not known.is_partial, later["hz"], later["user app"]) == (is_whole, "unsaved", "unsaved")
     assert later.get("timeout", "unknown") == "unknown"
 
 
@@ -197,7 +222,8 @@ def test_maxclients_that_the_system_has_lowered_is_no_unsaved_value():
 
 
 def test_rewrite_shows_an_unsaved_value_whose_default_is_not_known():
-    assert (kinds("", "", "hz 20"), kinds("", "", "hz 20", rewritten="hz 20")) == ({}, {"hz": "unsaved"})
+    line = "search-timeout 9"
+    assert (kinds("", "", line), kinds("", "", line, rewritten=line)) == ({}, {"search-timeout": "unsaved"})
 
 
 @pytest.mark.parametrize(
@@ -246,7 +272,8 @@ def test_pending_edits_of_a_sentinel_include_a_deleted_line_and_the_quorum():
         ("user a on >1", "", "", "resume"),
         ("hz 20", "hz 10;timeout 5", "", "set_aside"),
         ("hz 20", "hz 10;timeout 5", "timeout 5", "set_aside"),
-        ("hz 20;loglevel notice", "hz 10", "", "set_aside"),
+        ("hz 20;search-timeout 500", "hz 10", "", "set_aside"),
+        ("hz 20;loglevel debug", "hz 10", "loglevel debug", "set_aside"),
         ("hz 20", "hz 10;rename-command KEYS ''", "", "set_aside"),
         ("hz 20", "hz 10;user a on >1", "user a on >1", "set_aside"),
         ("hz 20", "hz 30", "", "renew"),
@@ -257,3 +284,55 @@ def test_copy_of_a_killed_run_is_restored_only_if_nothing_but_a_rewrite_has_foll
     copied, saved = (saved_values(lines(it), node(), "salt") for it in (copy, file))
     then = left_copy.circumstances(copied, node(), "note")
     assert left_copy.judge(copied, saved, node(runs_now), True, then, "note") == verdict
+
+
+@pytest.mark.parametrize(
+    ("template", "rewritten", "more"),
+    [
+        ("user a on >1 +@all -@dangerous +info", "user a on >1 +@all -@admin -keys", {}),
+        ("maxclients 20000", "maxclients 4064", {"most_clients": "4064"}),
+        ("repl-backlog-size 1kb", "repl-backlog-size 16384", {"may_have_set": False}),
+    ],
+)
+def test_neither_the_wording_of_the_template_nor_that_of_a_rewrite_is_an_edit(template, rewritten, more):
+    running = node(rewritten, **more)
+    known = state_of(lines(template), (), running, "note")
+    for text in (template, rewritten, template):
+        assert compare(lines(text), (), running, known) == []
+        now, saved = state_of(lines(text), (), running, "note"), saved_values(lines(text), running, "salt")
+        known = learned(known, now, saved, running, [], False)
+    assert [row.kind for row in compare(lines(f"{template}0"), (), running, known)] == ["pending"]
+
+
+def test_protected_mode_has_no_known_default_in_a_container():
+    assert kinds("", "", "protected-mode no") == {"protected-mode": "unsaved"}
+    assert kinds("", "", "protected-mode no", is_in_container=True) == {}
+
+
+@pytest.mark.parametrize(
+    ("version", "name", "default"),
+    [
+        (("redis", 6, 0), "save", ""),
+        (("redis", 8, 4), "bind", "* -::*"),
+        (("valkey", 7, 2), "bind", "* -::*"),
+        (("valkey", 8, 0), "lazyfree-lazy-expire", None),
+        (("valkey", 10, 0), "lazyfree-lazy-expire", "yes"),
+    ],
+)
+def test_default_of_a_version_that_was_not_tested(version, name, default):
+    assert typed_defaults(version).get(name) == default
+
+
+@pytest.mark.parametrize(
+    ("text", "is_overridden"),
+    [
+        ("requirepass new", False),
+        ("user default on nopass", False),
+        ("requirepass new;user default on nopass", True),
+        ("requirepass new;user default on >old", True),
+        ("requirepass new;user default on >old >new", False),
+        ("requirepass new;user default off", False),
+    ],
+)
+def test_password_of_a_sentinel_that_its_user_default_overrides(text, is_overridden):
+    assert overrides_requirepass(lines(text)) == is_overridden

@@ -21,6 +21,7 @@ from unit.plugins.plugin_utils._roles.test_rolling_losses import MASTER, NODE, S
 
 MB = 2**20
 LIMIT = ("maxmemory", "unsaved", str(200 * MB), str(20 * MB))
+POLICY = ("maxmemory-policy", "unsaved", "noeviction", "allkeys-lru")
 EDIT = ("shop quorum", "pending", "2", "1")
 STEPS = ("check", "copy_without_hook", "drain", "prove", "restore_sentinel_edits", "check_takeover", "release")
 
@@ -81,7 +82,10 @@ def test_plan_names_the_edit_of_a_sentinel_that_it_does_not_restart():
 
 
 def restart(differences, values, of_master=(), state=None, server=NODE, health=None, **more):
-    after = {**seen(), "_running": {NODE: {"values": values}, MASTER: {"values": dict(of_master)}, SENTINEL: values}}
+    usual = {"maxmemory": "0", "maxmemory-policy": "noeviction", "user default": "on nopass"}
+    ran = {row[0]: row[2] for row in differences if row[2:]}
+    of_nodes = {NODE: {**usual, **values}, MASTER: {**usual, **values, **ran, **dict(of_master)}}
+    after = {**seen(), "_running": {**{node: {"values": runs} for node, runs in of_nodes.items()}, SENTINEL: values}}
     after["masters"]["shop"]["sentinels"][1]["process_run_id"] = "new"
     before = seen()
     before["masters"]["shop"]["sentinels"][1]["process_run_id"] = "old"
@@ -96,12 +100,13 @@ def restart(differences, values, of_master=(), state=None, server=NODE, health=N
         (LIMIT, {"maxmemory": LIMIT[3]}, "", True),
         (LIMIT, {"maxmemory": LIMIT[3]}, "takeover_settings", False),
         pytest.param(LIMIT, {"maxmemory": "5"}, "", False, id="the maintenance has set a third value"),
-        pytest.param(("maxmemory", "unknown", *LIMIT[2:]), {"maxmemory": LIMIT[3]}, "", False, id="may be an edit"),
+        pytest.param(("maxmemory", "unknown", *LIMIT[2:]), {"maxmemory": LIMIT[3]}, "", True, id="may be an edit"),
+        pytest.param(("maxmemory", "pending", *LIMIT[2:]), {"maxmemory": LIMIT[3]}, "", False, id="is an edit"),
         pytest.param(("maxmemory", "unsaved", "5", "0"), {"maxmemory": "0"}, "", False, id="a higher limit"),
         pytest.param(("hz", "unsaved", "20", "10"), {"hz": "10"}, "", False, id="only tuning"),
-        (("maxmemory-policy", "unsaved", "a", "b"), {"maxmemory-policy": "b", "maxmemory": "0"}, "", False),
-        (("maxmemory-policy", "unsaved", "a", "b"), {"maxmemory-policy": "b", "maxmemory": "5"}, "", True),
-        (("notify-keyspace-events", "unsaved", "Ex", '""'), {"notify-keyspace-events": ""}, "", True),
+        (POLICY, {"maxmemory-policy": POLICY[3], "maxmemory": "0"}, "", False),
+        (POLICY, {"maxmemory-policy": POLICY[3], "maxmemory": "5"}, "", True),
+        (("notify-keyspace-events", "unsaved", "Ex", '""'), {"notify-keyspace-events": ""}, "", False),
     ],
 )
 def test_restart_that_harmfully_drops_an_unsaved_value_stops_the_run(difference, values, waivers, is_stopped):
@@ -110,11 +115,22 @@ def test_restart_that_harmfully_drops_an_unsaved_value_stops_the_run(difference,
     assert ("differences" in done.state) == is_stopped
 
 
-@pytest.mark.parametrize(("kind", "is_stopped"), [("unknown", True), ("pending", False)])
-def test_good_replica_elsewhere_does_not_excuse_one_that_may_have_dropped_an_unsaved_value(kind, is_stopped):
+@pytest.mark.parametrize(("first_master", "is_stopped"), [(NODE, True), (MASTER, False)])
+def test_value_that_only_one_node_had_counts_if_that_node_was_the_master(first_master, is_stopped):
+    state = {**planned(), "masters": {"shop": first_master}}
+    done = restart([LIMIT], {"maxmemory": LIMIT[3]}, {"maxmemory": LIMIT[3]}, state=state)
+    assert ("'maxmemory 200mb'" in done.stopped["msg"]) == is_stopped
+
+
+@pytest.mark.parametrize(
+    ("name", "kind", "is_stopped"),
+    [("maxmemory", "unknown", True), ("maxmemory", "pending", False), ("slowlog-max-len", "unsaved", False)],
+)
+def test_good_replica_elsewhere_does_not_excuse_one_that_an_unsaved_value_may_have_blocked(name, kind, is_stopped):
     blocker = {"address": NODE, "error": "takeover_data", "detail": "too small", "remedy": "Raise it."}
     health = {"checks": [], "snapshot": seen()["masters"]["shop"], "promotion_blockers": [blocker]}
-    done = restart([("maxmemory", kind, *LIMIT[2:])], {}, state={**planned(), "done": ["redis-3"]}, health=health)
+    health["blocking_settings"] = {NODE: ["used memory"]}
+    done = restart([(name, kind, *LIMIT[2:])], {}, state={**planned(), "done": ["redis-3"]}, health=health)
     assert ("which each node needs in its files" in done.stopped["msg"], done.stopped["stage"] == "") == (
         is_stopped,
         not is_stopped,
@@ -125,7 +141,7 @@ def test_resumed_run_stops_again_until_the_node_has_the_value():
     stopped = restart([LIMIT], {"maxmemory": LIMIT[3]})
     assert "'maxmemory 200mb'" in stopped.stopped["msg"]
     state = planned(state=json.dumps(stopped.state))
-    assert restart([], {"maxmemory": LIMIT[3]}, state=state).stopped["stage"] == "takeover"
+    assert restart([], {"maxmemory": LIMIT[3]}, {"maxmemory": LIMIT[2]}, state=state).stopped["stage"] == "takeover"
     assert restart([], {"maxmemory": LIMIT[2]}, state=state).state["done"] == ["redis-2"]
 
 
@@ -142,7 +158,7 @@ def test_resumed_run_stops_again_until_the_node_has_the_value():
 def test_waiver_does_not_cover_the_unsaved_login_of_a_user_who_is_logged_in(name, kind, login, is_stopped):
     user = f"user {name}"
     done = restart([(user, kind)], {user: login}, {user: "on #new"}, waivers="takeover_users")
-    assert (f"the unsaved login of the user {name}" in done.stopped["msg"]) == is_stopped
+    assert (f"logged in as {name} could not log in again" in done.stopped["msg"]) == is_stopped
 
 
 @pytest.mark.parametrize(("runs", "is_sent"), [("2", True), ("1", False), ("3", False)])

@@ -109,4 +109,5 @@ def test_file_with_another_role_than_its_node_is_corrected_or_named(found, writt
 
 
 def test_plan_says_that_another_line_overrides_a_new_password():
-    assert "requirepass will not change the password" in str(planned("pending", ignores_requirepass=True)["lines"])
+    (note,) = planned("pending", ignores_requirepass=True)["notes"]
+    assert note.startswith(f"On {BOTH}, requirepass in redis.conf has no effect, because the line 'user default'")
