@@ -29,6 +29,8 @@ from ..plugin_utils._records.parser import parse, require_keys
 from ..plugin_utils._roles.kinds import kind_of
 from ..plugin_utils._roles.pending_edits import NO_MASTER, Answer, NodeFile, failures, start_faults
 from ..plugin_utils._roles.rolling.batch import Batch
+from ..plugin_utils._roles.rolling.config_set import NodeEdits, apply_edits
+from ..plugin_utils._roles.rolling.obstacles import too_late
 from ..plugin_utils._roles.rolling.restart import Restart
 from ..plugin_utils._roles.rolling.steps import Steps
 from ..plugin_utils._roles.rolling.turn import Progress, StopError
@@ -70,7 +72,7 @@ class ActionModule(UpgradeAction):
         own_steps = {"look": self.look, "upgrade": self.upgrade, "restart": self.restart, "images": self.images}
         own_steps["start_servers"] = self.start_servers
         own_steps |= {it: functools.partial(self._reach_files, it) for it in _STEPS_ON_FILES}
-        own_steps["plan"] = self._plan
+        own_steps |= {"plan": self._plan, "config_set": self._config_set}
         if on_own_host := own_steps.get(str(wanted[0])):
             result = on_own_host()
             return self._deferred(result) if result.get("failed") and wanted[0] in _MAINTENANCE else result
@@ -121,7 +123,7 @@ class ActionModule(UpgradeAction):
         plan = json.loads(json.dumps(self._make_plan()))
         lines = [printable(line) for line in plan["lines"]]
         self.terminal.show_lines(lines)
-        is_ready = not (plan["refusal"] or self.guard["approval"]["is_needed"] or plan["wrong_roles"])
+        is_ready = not (plan["refusal"] or self.guard["approval"]["is_needed"] or plan["wrong_roles"] or plan["to_set"])
         is_stored = is_ready and not (self.guard["check_mode"] or plan["keeps_state_file"])
         if is_stored and (failure := self.store_state(plan["state"])):
             return {"failed": True, "msg": failure}
@@ -144,6 +146,16 @@ class ActionModule(UpgradeAction):
         plan = decide(asked, "rolling_plan")
         faults = start_faults(self._files, [file for file in files if file.address in plan["to_parse"]], running)
         return decide({**asked, "start_faults": faults}, "rolling_plan") if faults else plan
+
+    def _config_set(self) -> dict[str, Any]:
+        """Apply the edits that need no restart. Return the plan with what has changed, and any failure as its refusal."""
+        plan = json.loads(json.dumps(self.value_of("rolling_plan")))
+        if why := too_late(self.options["not_after"], in_utc(time.time())):
+            return {**plan, "refusal": f"The run changes no setting: {why}. Nothing was done."}
+        nodes = [parse(NodeEdits, node) for node in plan["to_set"]]
+        settings, failure = apply_edits(nodes, self._run_module, self._files)
+        state = {**plan["state"], "settings": settings}
+        return {**plan, "state": state, "refusal": self.mask(failure), "changed": bool(settings), "msg": []}
 
     def _cause_file(self, host: str) -> Path:
         key = hashlib.sha256(f"{self.start['began_s']} {host}".encode()).hexdigest()

@@ -69,11 +69,12 @@ options:
       - Internal to the role rolling, and may change in any release. Instead of waiting, send each of these Sentinels
         C(SENTINEL SET) with each of its lists of arguments.
     type: dict
-  _enable_aof:
+  _config_set:
     description:
-      - Internal to the role rolling, and may change in any release. Instead of waiting, turn on the append-only file of
-        this node.
-    type: str
+      - Internal to the role rolling, and may change in any release. Instead of waiting, send each C(node) in turn
+        C(CONFIG SET) with its C(name) and C(value).
+    type: list
+    elements: dict
 seealso:
   - module: redis_ha.sentinel.drain
   - module: redis_ha.sentinel.wait_for_replicas
@@ -277,9 +278,11 @@ def _instead_of_waiting(params: Mapping[str, Any], pool: ConnectionPool) -> dict
     for sentinel, commands in (params["_sentinel_set"] or {}).items():
         (address,) = addresses("_sentinel_set", [sentinel])
         pool.sentinel(address).query_many([("SENTINEL", "SET", *it) for it in commands])
-    for address in addresses("_enable_aof", [params["_enable_aof"]] if params["_enable_aof"] else []):
-        pool.node(address).query("CONFIG", "SET", "appendonly", "yes")
-    return {"changed": True} if params["_sentinel_set"] or params["_enable_aof"] else {}
+    # One at a time and in this order, so that a value which a replica rejects never reaches its master.
+    for setting in params["_config_set"] or ():
+        (address,) = addresses("_config_set", [setting["node"]])
+        pool.node(address).query("CONFIG", "SET", setting["name"], setting["value"])
+    return {"changed": True} if params["_sentinel_set"] or params["_config_set"] else {}
 
 
 def seen(snapshots: Mapping[str, Snapshot], rows: list[Missing]) -> dict[str, Any]:

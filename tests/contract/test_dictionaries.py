@@ -43,7 +43,7 @@ WINDOWS = {
     "move_back/main __move_back_window": "results topology failure has_shown_masters is_one_way artifact",
     "recover/main __recover_run": f"{RUN} only_plans",
     "replace_host/main __replace_host_run": RUN,
-    "rolling/end __rolling_window": "state summary stores_state failure artifact",
+    "rolling/end __rolling_window": "state summary has_plan stores_state failure artifact",
     "rolling/host __rolling_window": "state failure artifact can_resume is_late",
     "rolling/main __rolling_run": f"{RUN} notes",
 }
@@ -80,7 +80,7 @@ INLINE = {
     "precheck": "error, failed",
     "recover": "artifact, masters",
     "replace_host": "failed",
-    "rolling": "failure, looks answers running start_faults, maintained, msg error, options",
+    "rolling": "failure state, looks answers running start_faults, maintained, msg error, options",
 }
 """The keys of the dictionaries that stand inside a template."""
 
@@ -161,7 +161,7 @@ def test_run_with_a_misspelt_key_fails_and_names_it():
 def test_rolling_role_names_every_step_and_no_other():
     text = ROLLING_TASKS + (ROLES / "rolling/vars/main.yml").read_text()
     named = set(", ".join(re.findall(r"(?:steps\w*:|  -) \[(.*)\]", text)).split(", "))
-    steps = {*STEPS, "plan", "copy_files", "put_back_files", "correct_roles", "start_servers"}
+    steps = {*STEPS, "plan", "config_set", "copy_files", "put_back_files", "correct_roles", "start_servers"}
     assert (
         named - {"look", "upgrade", "restart", "images", "await_start", "save_held", "explain", "stop"},
         set(ALWAYS) - steps,

@@ -126,7 +126,7 @@ SERVERS: dict[str, dict[str, Any]] = {
     "_watch": {"type": "dict"},
     "_holds": {"type": "dict"},
     "_sentinel_set": {"type": "dict"},
-    "_enable_aof": {"type": "str"},
+    "_config_set": {"type": "list", "elements": "dict"},
     **WAITING,
 }
 """The options of ``wait_for_servers`` alone."""

@@ -20,6 +20,7 @@ from .._checks.takeover.usage import usage_of
 from .._model.finding import CRITICAL, refusal
 from .._model.hints import ACCEPT_LOSS
 from .._plan.candidate import HARMS_AS_MASTER
+from .._state.commands import is_out_of_memory
 from .._state.eligibility import assess_for_switchover, assess_replicas, reason_remedy
 
 
@@ -66,6 +67,12 @@ def masters_usage(context: CheckContext) -> dict[str, Any]:
     """Return the fields of the master's ``Usage``; none if it has not answered."""
     master = context.master
     return asdict(usage_of(master, master.profile)) if master and master.profile else {}
+
+
+def list_nodes_without_config_set(context: CheckContext) -> list[str]:
+    """Return the nodes that refuse us ``CONFIG SET``. A full node refuses only the transaction that tests that."""
+    refusing = (node for node in context.nodes if "CONFIG SET" in node.refused)
+    return [str(node.address) for node in refusing if not is_out_of_memory([node.refused["CONFIG SET"]])]
 
 
 def list_skipped_writes(context: CheckContext) -> list[dict[str, str]]:

@@ -141,7 +141,7 @@ def compare(
     for name in sorted(names):
         kind = sides.kind(name)
         if kind:
-            found.append(Difference(name, kind, *_shown(name, node.values.get(name), sides.saved.get(name))))
+            found.append(Difference(name, kind, *shown(name, node.values.get(name), sides.saved.get(name))))
     return found
 
 
@@ -281,7 +281,8 @@ def _has_unseen_line(now: State, saved: Values, node: Node) -> bool:
     return False
 
 
-def _shown(name: str, *values: Optional[str]) -> List[str]:
+def shown(name: str, *values: Optional[str]) -> List[str]:
+    """Return values of a setting as a ``Difference`` has them."""
     if name.startswith(USER):
         return [_login(value or "") for value in values]
     if name.startswith(RULES) or any(value.startswith(HASH) or is_masked(value) for value in values if value):

@@ -126,6 +126,64 @@ MATTERS: Mapping[str, Setting] = {
 They are compared between versions, too, unless both nodes have their defaults.
 """
 
+
+def _gains_or_loses_snapshots(old: str, new: str) -> bool:
+    return not (old and new)
+
+
+def _changes_events_unsafely(old: str, new: str) -> bool:
+    # Beside A, a node does not report the classes that A leaves out, so nobody could verify those.
+    return _fewer_events(old, new) or ("A" in new and not set("noc").isdisjoint(new))
+
+
+def _is_tiny_buffer(_old: str, new: str) -> bool:
+    """Below a megabyte, a node may close the links of its replicas, of the Sentinels, or our own."""
+    return any(0 < int(limit_bytes) < 2**20 for limit_bytes in new.split()[:2] if limit_bytes.isdecimal())
+
+
+def _is_tiny_backlog(_old: str, new: str) -> bool:
+    """A node raises a smaller backlog by itself."""
+    return not new.isdecimal() or int(new) < 2**14
+
+
+def _is_smaller(old: str, new: str) -> bool:
+    return not (old.isdecimal() and new.isdecimal()) or int(new) < int(old)
+
+
+_LIMITS = "maxmemory maxmemory-clients client-query-buffer-limit proto-max-bulk-len"
+_ENCODINGS = """
+    hash-max-listpack-entries hash-max-listpack-value set-max-intset-entries set-max-listpack-entries
+    set-max-listpack-value zset-max-listpack-entries zset-max-listpack-value
+"""
+_IN_ANY_DIRECTION = """
+    timeout tcp-keepalive busy-reply-threshold repl-backlog-ttl
+    appendfsync no-appendfsync-on-rewrite auto-aof-rewrite-min-size auto-aof-rewrite-percentage
+    aof-rewrite-incremental-fsync rdb-save-incremental-fsync rdbcompression
+    loglevel slowlog-log-slower-than slowlog-max-len acllog-max-len
+    latency-monitor-threshold latency-tracking latency-tracking-info-percentiles
+    commandlog-large-reply-max-len commandlog-large-request-max-len commandlog-reply-larger-than
+    commandlog-request-larger-than
+    lazyfree-lazy-eviction lazyfree-lazy-expire lazyfree-lazy-server-del lazyfree-lazy-user-del lazyfree-lazy-user-flush
+    replica-lazy-flush
+    hz dynamic-hz activerehashing active-expire-effort lfu-decay-time lfu-log-factor maxmemory-samples
+    maxmemory-eviction-tenacity activedefrag active-defrag-cycle-max active-defrag-cycle-min active-defrag-ignore-bytes
+    active-defrag-max-scan-fields active-defrag-threshold-lower active-defrag-threshold-upper
+"""
+RESTARTS_ONLY_IF: Mapping[str, Harm] = {
+    **dict.fromkeys(_IN_ANY_DIRECTION.split(), _never),
+    **{name: MATTERS[name].harms for name in _LIMITS.split()},
+    # With a smaller limit, the same keys need more memory.
+    **dict.fromkeys(_ENCODINGS.split(), _is_smaller),
+    "client-output-buffer-limit": _is_tiny_buffer,
+    "notify-keyspace-events": _changes_events_unsafely,
+    "repl-backlog-size": _is_tiny_backlog,
+    "save": _gains_or_loses_snapshots,
+}
+"""The settings whose edits ``restart_if_needed`` applies with ``CONFIG SET``, unless this is true of the old and new value.
+
+No check after a restart could stop such an edit, so there is nothing to try on a replica first.
+"""
+
 DEFAULTS_THAT_DIFFER = {"repl-backlog-size": {"redis": "1048576", "valkey": "10485760"}}
 """The settings of ``MATTERS`` whose default is not the same everywhere, with that of each product."""
 
@@ -214,6 +272,13 @@ def canonical_name(name: str) -> str:
     for old, new in _OLD_WORDS:
         name = name.replace(old, new)
     return _ALIASES.get(name, name)
+
+
+def name_in_version(name: str, is_before_7_0: bool) -> str:
+    """Return the name under which a version knows a setting that has this canonical name."""
+    if not is_before_7_0:
+        return name
+    return "lua-time-limit" if name == "busy-reply-threshold" else name.replace("listpack", "ziplist")
 
 
 def consequence_within_a_version(name: str) -> str:

@@ -25,7 +25,13 @@ from .._client.clock import Clock
 from .._client.polling import polling_loop
 from .._client.pool import ConnectionPool
 from .._client.snapshots import Probe, take_snapshot, take_snapshots, watched_masters, with_hellos, with_settings
-from .._health.blockers import list_blocking_settings, list_promotion_blockers, list_skipped_writes, masters_usage
+from .._health.blockers import (
+    list_blocking_settings,
+    list_nodes_without_config_set,
+    list_promotion_blockers,
+    list_skipped_writes,
+    masters_usage,
+)
 from .._health.main import examine, may_recover, planned
 from .._health.probes import count_refusals, probed_context
 from .._info.output import deployment_view, require_master
@@ -109,6 +115,7 @@ def check_many(
             "checks": [it.as_row() for it in checks],
             "promotion_blockers": list_promotion_blockers(context),
             "blocking_settings": list_blocking_settings(context),
+            "without_config_set": list_nodes_without_config_set(context),
             "usage": masters_usage(context),
             "skipped_writes": list_skipped_writes(context),
             "snapshot": deployment_view(snapshot),

@@ -40,7 +40,9 @@ def _describe_move_back_plan(plan: Result) -> Iterator[str]:
 
 
 def _describe_rolling_plan(plan: Result) -> Iterator[str]:
-    return (f"maintain {host}" for host in plan["order"])
+    yield from (f"maintain {host}" for host in plan["order"])
+    for node in plan.get("to_set", ()):
+        yield from (f"set {edit['name']} to {edit['saved']} on {node['file']['address']}" for edit in node["edits"])
 
 
 def _describe_cordon_plan(plan: Result) -> Iterator[str]:

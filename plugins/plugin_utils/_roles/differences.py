@@ -9,7 +9,8 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 
 from ...module_utils._host.comparison import OVERRIDDEN, PENDING, UNKNOWN, UNSAVED, is_of_user
 from ...module_utils._input.secrets import printable
@@ -52,9 +53,18 @@ def _of_users(differences: Iterable[Difference]) -> str:
     return f". {HOW_TO_SAVE_A_USER}" if any(is_of_user(it.name) for it in differences) else ""
 
 
-def restart_lines(answers: Iterable[Answer]) -> list[str]:
-    """Return the lines of a plan that say what the restarts will change. Hosts that are alike share a line."""
-    said = ((answer.item.host, line) for answer in answers for line in _of_host(list(answer.comparisons.values())))
+def restart_lines(answers: Iterable[Answer], applied: Mapping[str, Collection[Difference]]) -> list[str]:
+    """Return the lines of a plan that say what a restart will change. Hosts that are alike share a line.
+
+    ``applied`` has the edits of each node that need no restart.
+    """
+    said = []
+    for answer in answers:
+        comparisons = [
+            replace(seen, differences=tuple(row for row in seen.differences if row not in applied.get(node, ())))
+            for node, seen in answer.comparisons.items()
+        ]
+        said += [(answer.item.host, line) for line in _of_host(comparisons)]
     return [f"{abridged(hosts)}: {line}" for line, hosts in grouped(said).items()]
 
 

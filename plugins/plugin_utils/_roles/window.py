@@ -22,7 +22,7 @@ from .._records.move import Move, by_cause, cost, failure_texts, loss_warning, r
 from .._records.parser import parse
 from .._terminal.moves import master_lines
 from .kinds import kind_of
-from .rolling import packages, servers
+from .rolling import changed_settings, packages, servers
 from .rolling.servers import Outcome
 from .rolling.watch import lost_masters
 
@@ -79,6 +79,7 @@ class Window:
     installed: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     old_images: Mapping[str, str] = field(default_factory=dict)
     images: Mapping[str, str] = field(default_factory=dict)
+    settings: Result = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -156,7 +157,7 @@ def read_window(description: Result, master_name: str = "", check_mode: bool = F
         servers=tuple(parse(Outcome, row) for row in state.get("servers") or ()),
         has_unsure_roles=bool(state.get("has_unsure_roles")),
         maintenance=state.get("maintenance") or "",
-        **{key: state.get(key) or {} for key in ("packages", "installed", "old_images", "images")},
+        **{key: state.get(key) or {} for key in ("packages", "installed", "old_images", "images", "settings")},
     )
 
 
@@ -231,6 +232,7 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
         loss_warning(move.name for move in moves if move.may_have_lost),
         _reason(window) if _was_turned_down(window, own) else window.planned_loss,
         window.summary or _hosts(window),
+        *changed_settings.sentences(window.settings, has_restarted=bool(window.hosts)),
         *_left_alone(window),
         _count(moves, window) if moves or not window.failure or window.is_open_ended else _reason(window),
         f"That includes {counted(len(earlier), 'switchover')} of an interrupted run." if earlier else "",
@@ -259,6 +261,7 @@ def _outcome(moves: Sequence[Move], window: Window) -> str:
         window.visits
         or window.in_hand
         or window.changed
+        or window.settings
         or any(move.changed and move.outcome != "planned" for move in moves)
     )
     if window.failure:
@@ -365,7 +368,7 @@ def run_keys(window: Window, master_names: Iterable[str]) -> dict[str, Any]:
     names = [*master_names, *(move.name for move in (*window.recorded, *window.moves))]
     versions = {it.address: {"before": it.old_version or None, "after": it.version or None} for it in window.servers}
     of_hosts = {"hosts": list(window.done), "versions": versions, "packages": dict(window.installed)}
-    of_hosts["down_servers"] = list(window.down_servers)
+    of_hosts |= {"down_servers": list(window.down_servers), "settings": dict(window.settings)}
     return {"master_names": list(dict.fromkeys(filter(None, names))), **(of_hosts if window.maintenance else {})}
 
 
@@ -387,7 +390,8 @@ def verdict_lines(verdict: Verdict, with_masters: bool = True) -> list[str]:
     shown = [it for it in by_cause(shown) if not (it.is_plain_refusal and failure_texts([it])[0] in failure)]
     rows = [line for move in shown for line in master_lines(replace(move, planned_master=move.destination))]
     # A rolling maintenance has too many facts for one line.
-    facts = verdict.sentences if verdict.window.hosts or verdict.window.skipped else [verdict.headline]
+    is_rolling = verdict.window.hosts or verdict.window.skipped or verdict.window.settings
+    facts = verdict.sentences if is_rolling else [verdict.headline]
     facts = [it.replace(_reason(verdict.window), "").strip() if failure else it for it in facts]
     return [*rows, *filter(None, facts), *(labelled("note", note) for note in shared_notes(verdict.moves))]
 

@@ -17,7 +17,7 @@ from .._common.text import escaped
 from .table import NO_VALUE, table
 
 HEADER = ("ENDED", "MASTER", "OUTCOME", "FROM", "TO", "WRITE PAUSE", "LOST NOTHING", "BY")
-OPTIONAL = ("ROLE", "DEPLOYMENT", "HOSTS DONE", "STOPPED AT", "SERVERS DOWN", "ERROR")
+OPTIONAL = ("ROLE", "DEPLOYMENT", "HOSTS DONE", "SETTINGS", "STOPPED AT", "SERVERS DOWN", "ERROR")
 """The columns that are shown only if some row has a value."""
 
 MAX_WARNINGS = 10
@@ -60,11 +60,18 @@ def _row(move: Mapping[str, Any]) -> tuple[str, ...]:
         ("yes" if lossless else "NO PROOF") if isinstance(lossless, bool) else lossless,
         *(move.get(key) for key in ("by", "role", "deployment")),
         _names(move.get("hosts")),
+        _settings(move.get("settings")),
         ": ".join(str(it) for it in (_names(move.get("stopped_at")), move.get("stage")) if it),
         _names(move.get("down_servers")),
         move.get("error"),
     )
     return tuple(NO_VALUE if cell in (None, "") else escaped(str(cell)) for cell in cells)
+
+
+def _settings(by_node: object) -> str:
+    """Name the settings that a run has changed. The record has their values."""
+    of_nodes = by_node.values() if isinstance(by_node, Mapping) else ()
+    return abridged(dict.fromkeys(name for of_node in of_nodes if isinstance(of_node, Mapping) for name in of_node))
 
 
 def _names(value: object) -> str:

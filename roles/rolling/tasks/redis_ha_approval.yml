@@ -38,3 +38,7 @@
     state: "{{ rolling_plan.state }}"
   when: not rolling_plan.keeps_state_file
   changed_when: false
+
+- name: Go on to the edits that need no restart
+  ansible.builtin.include_tasks: redis_ha_config_set.yml
+  when: rolling_plan.to_set | length > 0 and not __rolling_guard.check_mode

@@ -41,6 +41,7 @@
     __rolling_window:
       state: "{{ rolling_plan.state | default({}) if __rolling_guard.check_mode else __rolling_ended }}"
       summary: "{{ rolling_plan.summary | default('') if __rolling_guard.check_mode else '' }}"
+      has_plan: "{{ rolling_plan.to_set | default([]) | length > 0 }}"
       stores_state: "{{ not __rolling_keeps_state_file }}"
       failure: "{{ __rolling_end_failure }}"
       artifact: "{{ false if __rolling_guard.check_mode else rolling_result }}"

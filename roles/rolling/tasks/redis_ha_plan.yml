@@ -21,3 +21,6 @@
   rescue:
     - name: End the run
       ansible.builtin.import_tasks: redis_ha_refusal.yml
+      vars:
+        # CONFIG SET may have changed some nodes before it failed.
+        __rolling_state_so_far: "{{ rolling_plan.state if rolling_plan.to_set | default([]) | length > 0 else {} }}"

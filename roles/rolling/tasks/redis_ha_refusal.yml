@@ -14,4 +14,4 @@
     name: redis_ha.sentinel.window
     tasks_from: close
   vars:
-    __window: "{{ __rolling_run | combine({'failure': __rolling_failure}) }}"
+    __window: "{{ __rolling_run | combine({'failure': __rolling_failure, 'state': __rolling_state_so_far | default({})}) }}"

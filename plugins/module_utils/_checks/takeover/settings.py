@@ -20,8 +20,8 @@ from ..._model.settings_table import (
     NEEDS_RESTART,
     ON_OR_OFF,
     consequence_within_a_version,
+    name_in_version,
 )
-from ..._model.snapshot import NodeView
 from ..._model.usage import has_no_effect, proof_of_harm
 from ..._state.eligibility import NEARLY_FULL, NO_EVICTION
 from ..._state.markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
@@ -138,7 +138,8 @@ def _remedy(pair: Pair, name: str) -> str:
         when = ", and restart it" if node is pair.replica else "; restart it only once it is a replica"
         place = "start-up arguments" if lacks_config_file(node) else "configuration file"
         return f"Put {name} {word} into the {place} of {node.address}{when}."
-    return f"On {node.address}: CONFIG SET {shown(_name_for_version(node, name))} {word}, and {how_to_save(node)}."
+    known_as = name_in_version(name, is_before_7_0=node.compatible_version < (7, 0, 0))
+    return f"On {node.address}: CONFIG SET {shown(known_as)} {word}, and {how_to_save(node)}."
 
 
 def _may_be_wrong_on_either(pair: Pair, name: str) -> bool:
@@ -157,10 +158,3 @@ def _should_master_change(name: str, master: str, replica: str) -> bool:
     setting = MATTERS.get(name)
     ours, theirs = _normalize(name, master), _normalize(name, replica)
     return setting is not None and setting.harms(theirs, ours) and not setting.harms(ours, theirs)
-
-
-def _name_for_version(node: NodeView, name: str) -> str:
-    """Translate a setting's name into the one that this node's version understands."""
-    if node.compatible_version >= (7, 0, 0):
-        return name
-    return "lua-time-limit" if name == "busy-reply-threshold" else name.replace("listpack", "ziplist")

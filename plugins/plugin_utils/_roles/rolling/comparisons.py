@@ -8,13 +8,14 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
 from ....module_utils._host.comparison import PENDING
 from ....module_utils._model.wording import with_verb
 from ..._records.health import Topology
 from ..._records.parser import parse
+from ..pending_edits import Answer
 from . import servers
 from .blocked_replicas import (
     FIT_REPLICAS,
@@ -25,6 +26,7 @@ from .blocked_replicas import (
     with_edited_users,
     without_priority,
 )
+from .changed_settings import changed_settings
 from .edits import files_of
 from .losses import Change, Stock, changes_between, losses, refused_questions, seen_from_hosts, stock_before
 from .restarts import harm_done
@@ -120,7 +122,27 @@ def check_folders(turn: Turn) -> None:
     nodes = [it for group in turn.groups(topology) for it in group.on(batch.hosts)]
     nodes = [it for it in nodes if it.address in turn.record.saving or it.host in batch.edits.hosts]
     answers = turn.files.look(files_of(nodes, batch.hosts), topology.running, writes_note=True)
+    _note_settings(turn, answers, topology)
     _stop_for_losses(turn, changes_between(turn.record.before, seen_from_hosts(nodes, answers), {}))
+
+
+def _note_settings(turn: Turn, answers: Iterable[Answer], topology: Topology) -> None:
+    """Note what the restarts have changed. A hidden value counts only if no unseen command line can override it."""
+    record = turn.record
+    restarted = {server.address for server in record.servers if server.restarted}
+    comparisons = {node: seen for answer in answers for node, seen in answer.comparisons.items() if node in restarted}
+    differences = {
+        node: [row for row in record.differences.get(node, ()) if row.runs or seen.has_command_line]
+        for node, seen in comparisons.items()
+    }
+    changed = changed_settings(differences, topology.running)
+    settings = dict(record.settings)
+    for node, rows in differences.items():
+        # An earlier attempt may have changed a value that this one has restored.
+        names = {row.name for row in rows}
+        earlier = {name: values for name, values in settings.get(node, {}).items() if name not in names}
+        settings[node] = {**earlier, **changed.get(node, {})}
+    turn.record = replace(record, settings={node: of_node for node, of_node in settings.items() if of_node})
 
 
 def release(turn: Turn) -> None:

@@ -20,6 +20,7 @@ from .packages import OFFERS_NOTHING
 from .state_file import Record, with_checksums
 
 _NOT_KNOWN = "the run cannot tell whether it is up to date"
+_EDITED = "its configuration has a pending edit"
 _REPLACED = "a server runs a program or library that has been replaced"
 _STOPPED = "a server is stopped"
 
@@ -81,11 +82,15 @@ def _lines(
 ) -> list[str]:
     reasons = [(host, f"is maintained again, because {why}") for host, why in repeated.items()]
     reasons += [(host, f"is due, because {why}") for host, why in newly_due.items()]
-    why_idle = OFFERS_NOTHING if kind_of(record.maintenance).installs else "it is up to date"
-    for host in record.skipped:
-        caveat = f", but {due[host]}" if due[host] else ""
-        reasons.append((host, f"is left alone, because {why_idle}{caveat}"))
-    return [f"{abridged(hosts)}: {reason}" for reason, hosts in grouped(reasons).items()]
+    lines = [f"{abridged(hosts)}: {reason}" for reason, hosts in grouped(reasons).items()]
+    return [*lines, *idle_lines(record, due)]
+
+
+def idle_lines(record: Record, caveats: Mapping[str, str]) -> list[str]:
+    """Return the plan's lines for the hosts that are skipped. ``caveats`` has what is amiss on any of them all the same."""
+    why = OFFERS_NOTHING if kind_of(record.maintenance).installs else "it is up to date"
+    reasons = ((host, f"{why}, but {caveats[host]}" if caveats.get(host) else why) for host in record.skipped)
+    return [f"{abridged(hosts)}: is left alone, because {reason}" for reason, hosts in grouped(reasons).items()]
 
 
 def why_due(look: Look) -> str:
@@ -96,21 +101,36 @@ def why_due(look: Look) -> str:
     return _NOT_KNOWN if look.has_updates is None and why != _REPLACED else why
 
 
+def edits_alone(look: Look, answers: Sequence[Answer], host: str) -> dict[str, Comparison]:
+    """Return the comparisons of a host's nodes if pending edits are its only reason to be due; otherwise nothing."""
+    look, comparisons = _restarted(look, answers, host)
+    return comparisons if _reasons_to_restart(look, comparisons) == [_EDITED] else {}
+
+
 def why_restart(look: Look, comparisons: Mapping[str, Comparison]) -> str:
     """Return why the servers of a host need a restart; empty if they need none. ``comparisons`` has its nodes' files."""
-    kinds = {it.kind for comparison in comparisons.values() for it in comparison.differences}
+    return next(iter(_reasons_to_restart(look, comparisons)), "")
+
+
+def _reasons_to_restart(look: Look, comparisons: Mapping[str, Comparison]) -> list[str]:
+    kinds = {difference.kind for seen in comparisons.values() for difference in seen.differences}
     of_programs = _of_programs(look) if look.has_answered else _NOT_KNOWN
-    silent = [it for it in look.servers if not (it.pid or it.is_sentinel)]
-    unknown = [it for it in comparisons.values() if not (it.knows_every_edit or it.fault)]
+    has_silent_node = any(not (server.pid or server.is_sentinel) for server in look.servers)
+    may_miss_edit = any(not (seen.knows_every_edit or seen.fault) for seen in comparisons.values())
+    has_edited_unit = not set(services_to_restart(look)).isdisjoint(look.facts.edited)
+    cannot_tell = (
+        _faults(look, comparisons) or of_programs == _NOT_KNOWN or (has_silent_node and of_programs != _STOPPED)
+    )
     reasons = {
-        "its configuration has a pending edit": PENDING in kinds,
+        _EDITED: PENDING in kinds,
         _REPLACED: of_programs == _REPLACED,
-        "a file of a unit is newer than its server": set(services_to_restart(look)) & set(look.facts.edited),
+        "a file of a unit is newer than its server": has_edited_unit,
         "its configuration differs from what a node runs, and that may be an edit": UNKNOWN in kinds,
-        "its configuration is newer than its node, and the run cannot tell what has changed": unknown,
-        _NOT_KNOWN: _faults(look, comparisons) or (silent and of_programs != _STOPPED),
+        "its configuration is newer than its node, and the run cannot tell what has changed": may_miss_edit,
+        _NOT_KNOWN: cannot_tell,
+        _STOPPED: of_programs == _STOPPED,
     }
-    return next((reason for reason, applies in reasons.items() if applies), of_programs)
+    return [reason for reason, applies in reasons.items() if applies]
 
 
 def lasting_doubts(looks: Mapping[str, Look], answers: Sequence[Answer], hosts: Collection[str]) -> list[str]:

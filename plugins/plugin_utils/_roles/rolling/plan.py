@@ -26,9 +26,10 @@ from ..._records.parser import parse
 from ..checks import CURED_BY_A_MOVE
 from ..differences import erased_sentinel_edits, ignored_passwords, restart_lines
 from ..kinds import READY_MADE, kind_of
-from ..pending_edits import Answer
+from ..pending_edits import Answer, Difference
 from .blocked_replicas import Repair, hidden_losses, plan_repairs, read_blockers, reopen_hosts
-from .due import lasting_doubts, with_due_hosts
+from .config_set import NodeEdits, edit_lines, edit_summary, edits_without_restart
+from .due import idle_lines, lasting_doubts, with_due_hosts
 from .edits import (
     Mount,
     files_of,
@@ -107,6 +108,7 @@ class Plan:
         servers: Host -> the servers about which it is asked. ``files`` has their files, until those are compared.
         unmatched_pids: The PIDs of the Sentinels that match no inventory host.
         to_parse: The nodes whose servers are to parse their files, before the plan is made for the last time.
+        to_set: The fields of ``NodeEdits`` for each node, if ``CONFIG SET`` applies the edits and no host is restarted.
         unjudged: The hosts whose restarts can be judged only at their turn.
         batches: The hosts that go down together, in their ``order``. ``serial`` has the size of each batch.
         interrupted: The hosts at which an interrupted run has left a switchover or a copy of a file.
@@ -127,6 +129,7 @@ class Plan:
     sentinels: list[str] = field(default_factory=list)
     unmatched_pids: list[str] = field(default_factory=list)
     to_parse: list[str] = field(default_factory=list)
+    to_set: list[dict[str, Any]] = field(default_factory=list)
     unjudged: list[str] = field(default_factory=list)
     batches: list[list[str]] = field(default_factory=list)
     order: list[str] = field(default_factory=list)
@@ -153,6 +156,7 @@ class _Start:
         record: The state, with only the hosts that are due.
         repairs: The hosts that come first, so that their replicas can take over again.
         lines: What the plan says about the state file, and why each host is due.
+        edits: Address of a node -> the edits that ``CONFIG SET`` applies. With any, ``record`` has no host.
     """
 
     inputs: PlanInput
@@ -162,6 +166,7 @@ class _Start:
     is_resumed: bool
     repairs: list[Repair]
     lines: list[str]
+    edits: Mapping[str, tuple[Difference, ...]]
 
     @functools.cached_property
     def left(self) -> list[str]:
@@ -229,6 +234,17 @@ class _Start:
         )
         return forecast(seen, turns, inputs.waivers)
 
+    @functools.cached_property
+    def to_set(self) -> list[NodeEdits]:
+        edited = [node for node in self.nodes if node.address in self.edits]
+        files = files_of(edited, {node.host for node in edited})
+        return [NodeEdits(file, self.edits[file.address]) for file in files]
+
+    @functools.cached_property
+    def edited_hosts(self) -> list[str]:
+        """The hosts whose edits need no restart."""
+        return list(dict.fromkeys(node.file.host for node in self.to_set))
+
     def answers_of(self, hosts: Collection[str]) -> list[Answer]:
         return [answer for answer in self.answers if answer.item.host in hosts]
 
@@ -269,17 +285,22 @@ def _find_start(inputs: PlanInput, look_up: LookUp) -> _Start:
     record, is_resumed = _starting_record(inputs, wanted, groups)
     of_state_file = _state_file_lines(inputs, record, is_resumed)
     record, of_hosts = with_due_hosts(record, inputs.looks, inputs.answers, inputs.resume_with_new_hosts)
+    edits = {} if is_resumed else edits_without_restart(inputs, record.hosts)
+    if edits:
+        record = replace(record, hosts=())
+        of_hosts = idle_lines(record, {})
     # A restart repairs nothing on a host that already runs its files.
     up_to_date = record.done if kind_of(inputs.maintenance).compares else ()
     hopeful = [host for host in record.hosts if host not in up_to_date]
     repairs = plan_repairs(groups, inputs.health, inputs.waivers, hopeful)
     record = reopen_hosts(record, repairs)
-    return _Start(inputs, groups, resolved, record, is_resumed, repairs, [*of_state_file, *of_hosts])
+    return _Start(inputs, groups, resolved, record, is_resumed, repairs, [*of_state_file, *of_hosts], edits)
 
 
 def _obstacles_of_the_run(start: _Start) -> list[str]:
     inputs = start.inputs
-    obstacles = [after_deadline(inputs), outside_limit(start.left, inputs.selected or start.left)]
+    changed = [*start.left, *start.edited_hosts]
+    obstacles = [after_deadline(inputs), outside_limit(changed, inputs.selected or changed)]
     if not start.is_resumed:
         obstacles.append(existing_cordons(start.cordoned))
     return [*obstacles, *held_nodes(inputs)]
@@ -332,17 +353,20 @@ def _accepted(start: _Start, order: list[list[str]], of_hosts: Sequence[str]) ->
     inputs, groups = start.inputs, start.mounted_groups
     in_turn = [host for batch in order for host in batch]
     record = _opened_record(start, in_turn)
-    edits, edit_lines = survey(start.answers, start.visited, record.hosts)
-    compared = start.answers_of((*record.hosts, *record.skipped)) if kind_of(inputs.maintenance).compares else []
+    edits, of_files = survey(start.answers, start.visited, record.hosts)
+    asked = (*record.hosts, *record.skipped, *start.edited_hosts)
+    compared = start.answers_of(asked) if kind_of(inputs.maintenance).compares else []
     to_correct, of_roles = wrong_roles(groups, compared, inputs.hosts, inputs.rewrite_config)
     doubts = [*of_hosts, *_state_file_doubts(inputs), *_doubts(start, in_turn), *of_roles]
     warnings = _warnings(start, in_turn)
     outsiders = [] if inputs.wanted else _outside_the_inventory(groups)
     untouched = [answer for answer in start.answers if answer.item.host not in (*in_turn, *record.done)]
     is_interrupted = order and (record.pending or edits["are_copied"])
+    of_restarts = summary(groups, in_turn, inputs.looks, inputs.give_back)
     is_idle = not (start.is_resumed or record.hosts)
     return replace(
         _questions(start),
+        to_set=list(map(asdict, start.to_set)),
         unjudged=start.unjudged,
         batches=order,
         order=in_turn,
@@ -353,20 +377,20 @@ def _accepted(start: _Start, order: list[list[str]], of_hosts: Sequence[str]) ->
         wrong_roles=list(map(asdict, to_correct)),
         lines=[
             *start.lines,
-            *plan_lines(groups, order, record, inputs.looks, inputs.give_back),
-            *restart_lines(start.answers_of((*in_turn, *record.skipped))),
+            *(edit_lines(start.to_set) or plan_lines(groups, order, record, inputs.looks, inputs.give_back)),
+            *restart_lines(start.answers_of((*in_turn, *record.skipped, *start.edited_hosts)), start.edits),
             *outsiders,
             *warnings,
             *(f"Warning: {doubt}" for doubt in doubts),
-            *edit_lines,
+            *of_files,
             *left_out(groups, start.visited, start.left),
             *erased_sentinel_edits(untouched),
         ],
-        summary=" ".join([summary(groups, in_turn, inputs.looks, inputs.give_back), *warnings]),
+        summary=" ".join(filter(None, [edit_summary(start.to_set), of_restarts, *warnings])),
         notes=[*doubts, *outsiders],
         state=record.as_result(),
         # A later failback needs the record of the last maintenance, which a run without work must not replace.
-        keeps_state_file=is_idle and bool(read_record(inputs.state).hosts),
+        keeps_state_file=is_idle and bool(start.edits or read_record(inputs.state).hosts),
         resolved={host: list(addresses) for host, addresses in start.resolved.items()},
     )
 
@@ -406,7 +430,7 @@ def _doubts(start: _Start, in_turn: Sequence[str]) -> list[str]:
     return [
         *unsaved_role_warnings(groups, start.answers, in_turn, inputs.rewrite_config),
         *shadowed_edits(start.answers),
-        *ignored_passwords(start.answers_of((*in_turn, *start.record.skipped))),
+        *ignored_passwords(start.answers_of((*in_turn, *start.record.skipped, *start.edited_hosts))),
         *failed_save_warnings(inputs.masters, groups, in_turn),
         *limit_warnings(groups, in_turn, inputs.selected),
     ]

@@ -93,6 +93,7 @@ class Record:
         dependents: Host -> the units that its unfinished restart may have stopped together with its servers.
         before: What the servers on the hosts in ``in_hand`` could do before the first attempt at those hosts.
         differences: Address of a node on those hosts -> what its restart changes. Address of a Sentinel -> its pending edits.
+        settings: Address of a node -> each setting that the maintenance has changed, ``before`` and ``after``.
         refused_questions: The commands that a server has refused to the run, and of which the run has told.
         has_unsure_roles: Whether a node may have restarted as a second master without the run seeing it.
         down_servers: The servers that did not answer a run which found no host to maintain.
@@ -130,6 +131,7 @@ class Record:
     dependents: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     before: Stock = field(default_factory=Stock)
     differences: Mapping[str, tuple[Difference, ...]] = field(default_factory=dict)
+    settings: Mapping[str, Result] = field(default_factory=dict)
     refused_questions: tuple[str, ...] = ()
     has_unsure_roles: bool = False
     down_servers: tuple[str, ...] = ()

@@ -43,7 +43,8 @@ def _enable_aof(turn: Turn) -> bool:
     nodes = turn.progress.without_aof if kind_of(turn.record.maintenance).compares else ()
     for node in nodes:
         turn.show([f"{node}: turns on its append-only file before the restart"])
-        why = parse(TaskResult, turn.run_module("wait_for_servers", {"_enable_aof": node})).failure(final_key="settled")
+        asked = {"_config_set": [{"node": node, "name": "appendonly", "value": "yes"}]}
+        why = parse(TaskResult, turn.run_module("wait_for_servers", asked)).failure(final_key="settled")
         turn.stop_if("drain", why and f"CONFIG SET appendonly yes has failed, so {node} was not restarted: {why}")
     return bool(nodes)
 

@@ -28,7 +28,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.saved_valu
     saved_values,
     typed_defaults,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.sentinel_file import overrides_requirepass, (
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.sentinel_file import (
+    overrides_requirepass,
     sentinel_edits,
 )
 

@@ -283,7 +283,7 @@ def look_at(error: LinkError, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]
     try:
         options = {"expected": {}, "max_lag_bytes": 0, "rewrite_config": True, "timeout": 60}
         module: Any = SimpleNamespace(
-            params={**options, "_watch": {}, "_holds": {}, "_sentinel_set": {}, "_enable_aof": None}
+            params={**options, "_watch": {}, "_holds": {}, "_sentinel_set": {}, "_config_set": None}
         )
         return wait_for_servers.poll(module, pool)
     finally:
