@@ -26,10 +26,12 @@ FOR_ANY_PROCESS = tuple(
         "hosts/test_addresses.py",
         "hosts/test_connections.py",
         "hosts/test_containers.py",
+        "hosts/test_harmful_restart.py",
         "hosts/test_maintenance.py",
         "hosts/test_packages.py",
         "hosts/test_unsaved.py",
         "hosts/test_why.py",
+        "hosts/test_without_restart.py",
         "transcripts/test_halfway.py",
         "lab/test_demo.py::test_demo_interrupted_during_ansible_run_leaves_no_files_or_processes",
         "lab/test_deployment.py",
@@ -93,6 +95,7 @@ _SLOW_ON_HOSTS = tuple(
         "containers",
         "drill",
         "examples",
+        "harmful_restart",
         "left_behind",
         "logins",
         "major_upgrade",
@@ -106,6 +109,7 @@ _SLOW_ON_HOSTS = tuple(
         "units",
         "unsaved",
         "why",
+        "without_restart",
     )
 )
 TOO_SLOW_FOR_CI = (*_SLOW_ON_HOSTS, f"{HERE}transcripts/test_endings.py")

@@ -141,12 +141,10 @@ class _Check:
                 yield directive, self._unreadable
             elif directive.name == "dir":
                 yield directive, self._closed_folder
-            elif directive.name == "logfile":
-                yield directive, self._unwritable
-        for last in filter(None, map(self._last, ("aclfile", *self._tls_files()))):
-            yield last, self._unreadable
-        for last in filter(None, [self._last("unixsocket")]):
-            yield last, self._uncreatable
+        tests = {"aclfile": self._unreadable, "logfile": self._unwritable, "unixsocket": self._uncreatable}
+        tests.update(dict.fromkeys(self._tls_files(), self._unreadable))
+        for last in filter(None, map(self._last, tests)):
+            yield last, tests[last.name]
 
     def _tls_files(self) -> Sequence[str]:
         has_port = self._last("tls-port") and last_value(self.files.lines, "tls-port") != "0"

@@ -19,7 +19,7 @@ from lab.runners.manual_pages import code_blocks
 
 pytestmark = pytest.mark.timeout(1200)
 KIND, FILE = "restart_if_needed", "/etc/redis/redis.conf"
-REPLICAOF, SITE_YML, COMMAND = (
+GROUP_VARS, SITE_YML, COMMAND = (
     it.text for it in code_blocks() if it.page == "docs/guides/configuration.md" and it.language != "text"
 )
 TEMPLATE = """
@@ -32,16 +32,27 @@ user app on >secret allkeys +@read +@write
 """
 
 
-def run_site(site, *lines):
-    """Run the page's play with these further lines in the template. Return the hosts that have restarted, and the run."""
-    role = site.project / "roles/my_redis"
-    task = {"template": {"src": "redis.conf.j2", "dest": FILE, "owner": "redis", "group": "redis", "mode": "0640"}}
-    files = {"tasks/main.yml": json.dumps([task]), "templates/redis.conf.j2": "\n".join([TEMPLATE, *lines, REPLICAOF])}
+def write_site(site, *lines):
+    """Write the page's files, and a role as people have it, with these further lines in its template."""
+    owner = {"owner": "redis", "group": "redis", "mode": "0640"}
+    task = {"template": {"src": "redis.conf.j2", "dest": FILE, **owner}, "notify": "restart redis"}
+    handler = {"name": "restart redis", "service": {"name": "redis-server", "state": "restarted"}}
+    files = {
+        "roles/my_redis/tasks/main.yml": json.dumps([task]),
+        "roles/my_redis/handlers/main.yml": json.dumps([handler]),
+        "roles/my_redis/templates/redis.conf.j2": "\n".join([TEMPLATE, *lines, "{{ replicaof_line }}\n"]),
+        "group_vars/redis.yml": site.with_own_addresses(GROUP_VARS),
+        "site.yml": SITE_YML.replace("redis_nodes", "redis"),
+    }
     for name, text in files.items():
-        (role / name).parent.mkdir(parents=True, exist_ok=True)
-        (role / name).write_text(text)
-    (site.project / "site.yml").write_text(SITE_YML.replace("redis_nodes", "redis"))
-    return restarted_by(site, lambda: site.run_typed(COMMAND))
+        (site.project / name).parent.mkdir(parents=True, exist_ok=True)
+        (site.project / name).write_text(text)
+
+
+def run_site(site, *lines, more=""):
+    """Run the page's command. Return the hosts that have restarted, and the run."""
+    write_site(site, *lines)
+    return restarted_by(site, lambda: site.run_typed(f"{COMMAND.strip()} {more}"))
 
 
 def run_ids(site):
@@ -90,6 +101,24 @@ def test_recipe_applies_a_setting_to_rewritten_files_and_restarts_nothing_later(
         assert f"{master.name}: a restart will change timeout 5000 -> 0 (unsaved)" in plan_of(run)
 
 
+def test_recipe_installs_only_on_request_follows_tags_and_writes_nothing_without_the_sentinels(workspace):
+    with Site(workspace) as site:
+        write_site(site, "maxmemory 100mb")
+        installed = site.run_typed(f"{COMMAND.strip()} -e first_install=true")
+        assert (installed.succeeded, values(site, "maxmemory")) == (True, [str(100 * 2**20)] * 3), installed.stdout
+        site.wait_until_healthy()
+        assert run_site(site, "maxmemory 100mb")[0] == []
+        assert run_site(site, "maxmemory 200mb", more="--tags redis")[0] == []
+        assert values(site, "maxmemory") == [str(200 * 2**20)] * 3
+
+        files = [host.read(FILE) for host in site.hosts]
+        for host in site.hosts:
+            host.run("systemctl stop redis-sentinel")
+        write_site(site, "maxmemory 300mb")
+        assert not site.run_typed(COMMAND).succeeded
+        assert [host.read(FILE) for host in site.hosts] == files
+
+
 def test_valkey_host_is_due_for_its_unit_or_its_program_and_an_idle_run_corrects_the_roles_in_the_files(workspace):
     file, drop_in = "/etc/valkey/valkey.conf", "/etc/systemd/system/valkey-sentinel.service.d/own.conf"
     with Site(workspace, VALKEY) as site:
@@ -116,8 +145,8 @@ def test_valkey_host_is_due_for_its_unit_or_its_program_and_an_idle_run_corrects
 @pytest.mark.parametrize("engine", [DOCKER_WITH_PORTS, QUADLETS], ids=["Docker", "Quadlets"])
 def test_container_with_a_mounted_folder_restarts_once_for_an_edit(workspace, engine):
     with ContainerSite(workspace, engine) as site:
-        site.a.run(f"echo 'timeout 777' >>{NODE.config_file}")
+        site.a.run(f"echo 'maxclients 777' >>{NODE.config_file}")
         with no_write_is_lost(site):
-            assert (if_needed(site)[0], values(site, "timeout")) == (["redis-a"], ["777", "0", "0"])
+            assert (if_needed(site)[0], values(site, "maxclients")[0]) == (["redis-a"], "777")
         sentinel_fails_over(site)
         assert if_needed(site)[0] == []

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import json
 import random
 import re
 import string
@@ -66,25 +67,20 @@ def test_own_play_saves_each_rotated_password_after_an_earlier_switchover_and_sh
         assert not [it for password in passwords for at in range(15) if (it := password[at : at + 6]) in shown]
 
 
-@pytest.mark.ci
-def test_restart_that_drops_a_memory_limit_stops_and_the_resumed_run_gives_each_sentinel_its_edit(workspace):
+def test_own_tasks_that_drop_a_memory_limit_are_warned_of_and_stop_at_the_first_host(workspace):
     with Site(workspace, node_config=["maxmemory 20mb", "maxmemory-policy allkeys-lru"]) as site:
         everywhere(site, "CONFIG", "SET", "maxmemory", "200mb", "maxmemory-policy", "noeviction")
-        hosts = {"rolling_hosts": "redis-a,redis-b"}
-        for host in (site.a, site.b):
-            host.run("sed -i 's/milliseconds mymaster 10000/milliseconds mymaster 17000/' /etc/redis/sentinel.conf")
+        (site.project / "restart.yml").write_text(json.dumps([RESTART]))
+        tasks = str(site.project / "restart.yml")
 
-        stopped = roll(site, "restart", **hosts)
+        stopped = roll(site, tasks, **ONLY_B)
 
-        assert "redis-a, redis-b: a restart will change maxmemory 200mb -> 20mb (unsaved), " in stopped.stdout
+        assert "Warning: This is not certain, so the run goes on. On redis-b, a restart would change" in stopped.stdout
         assert stopped.message.startswith("Stopped at redis-b, after its maintenance"), stopped.stdout
-        for host in site.hosts:
-            host.write(FILE, "\n".join([host.read(FILE), *re.findall(r"'(max.*?)'", stopped.message)]))
-        resumed = roll(site, "restart", **hosts)
+        site.b.write(FILE, "\n".join([site.b.read(FILE), *re.findall(r"'(max.*?)'", stopped.message)]))
+        resumed = roll(site, tasks, **ONLY_B)
         assert resumed.succeeded, resumed.stdout
-        assert {setting(site, host, "maxmemory") for host in site.hosts} == {str(200 * 2**20)}
-        views = [site.command(host, 26379, "SENTINEL", "MASTER", "mymaster") for host in (site.a, site.b)]
-        assert [it[it.index("down-after-milliseconds") + 1] for it in views] == ["17000"] * 2
+        assert setting(site, site.b, "maxmemory") == str(200 * 2**20)
 
 
 def test_dry_run_writes_no_note_and_options_of_the_unit_are_no_difference(workspace):
@@ -110,18 +106,20 @@ def test_own_play_with_a_limit_or_a_local_connection_names_the_hosts_to_which_it
         assert ("/no/sudo" in said, site.a.run(f"stat -c %U {FILE}.redis_ha_note").strip()) == (False, "root")
 
 
-def test_restart_that_drops_appendonly_and_the_address_of_the_application_stops_at_the_first_host(workspace):
+def test_restart_that_drops_appendonly_is_refused_and_an_edit_that_drops_a_used_address_stops_at_the_first_host(
+    workspace,
+):
     with Site(workspace) as site:
         for host in site.hosts:
             host.run(f"ip address add 203.0.113.{host.address.rpartition('.')[2]}/24 dev lo")
         everywhere(site, "CONFIG", "SET", "appendonly", "yes")
+        assert "'appendonly yes'" in roll(site, "restart", **ONLY_B).message
+        site.b.run(f"echo 'appendonly yes' >>{FILE}")
         second = f"203.0.113.{site.a.address.rpartition('.')[2]}"
         site.a.run(f"systemd-run --quiet redis-cli -h {second} -r -1 -i 0.5 ping")
         site.b.run(f"echo 'bind {site.b.address}' >>{FILE}")
         stopped = roll(site, "restart", **ONLY_B)
         assert "Restore the setting bind" in stopped.message, stopped.stdout
-        assert f"appendonly was on before, and is now off on {site.b.address}" in stopped.message
-        site.b.run(f"echo 'appendonly yes' >>{FILE}")
         site.b.run(f"echo 'bind {site.b.address} 203.0.113.{site.b.address.rpartition('.')[2]}' >>{FILE}")
         assert roll(site, "restart", **ONLY_B).succeeded
 
@@ -135,7 +133,7 @@ def test_waiver_for_a_deleted_user_does_not_cover_an_unsaved_user_who_is_logged_
             application.ping()
             stopped = roll(site, "restart", waivers="takeover_users", **ONLY_B)
             assert "user old 1 password -> absent" in stopped.stdout
-            assert "has dropped the unsaved login of the user app" in stopped.message, stopped.stdout
+            assert "logged in as app could not log in again" in stopped.message, stopped.stdout
             (line,) = (it for it in site.command(site.a, 6379, "ACL", "LIST") if it.startswith("user app"))
             site.b.run(f"echo '{line}' >>{FILE}")
             assert roll(site, "restart", waivers="takeover_users", **ONLY_B).succeeded

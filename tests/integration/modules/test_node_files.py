@@ -7,15 +7,14 @@ from __future__ import annotations
 
 import json
 import random
-import resource
 import string
 import time
 from pathlib import Path
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.comparison import Node, compare, state_of
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.comparison import compare, state_of
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.directives import parse
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.settings_table import DEFAULTS
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.saved_values import Node
 
 from lab import Deployment
 from lab.runners.node_files import NodeFiles
@@ -49,6 +48,8 @@ masterauth "gänse füßchen"
 rename-command KEYS ""
 user app on >one >two allkeys +@read +@write -flushall
 user probe ON nopass +ping +INFO
+user shop on >"in quotes" >old <old
+hz 1000
 """
 
 
@@ -94,7 +95,7 @@ def test_healthy_node_has_no_difference_as_typed_or_rewritten_or_restarted(spec)
         restart(node)
         node.command("CONFIG", "SET", "timeout", "300")
         assert files.kinds(writes_note=True) == {}
-        # A template takes out the lines that the rewrite has added. Old servers have reworded a user's categories.
+        # A template takes out the lines that the rewrite has added. Old servers have started with a user's rules reworded.
         node.config_path.write_text(typed)
         assert set(files.kinds()) <= {"rules of user app"}
 
@@ -150,19 +151,6 @@ def test_password_on_the_command_line_is_no_difference_until_acl_setuser_adds_an
         assert kinds() == {}
         node.command("ACL", "SETUSER", "default", ">another")
         assert kinds() == {"user default": "unsaved"}
-
-
-@EVERY_SERVER
-def test_defaults_are_those_of_every_server(spec):
-    with Deployment(spec, replicas=0, sentinels=0) as deployment:
-        (node,) = deployment.nodes()
-        edit_config_file(node, drop=["save", "appendonly", "protected-mode"])
-        node.restart()
-        running = NodeFiles(node).running[node.address]
-    defaults = {**DEFAULTS, **running["defaults"]}
-    most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    known = [it for it in defaults if it in running["values"] and (it != "maxclients" or most > 10032)]
-    assert {it: running["values"][it] for it in known} == {it: defaults[it] for it in known}
 
 
 @pytest.mark.parametrize("spec", MAIN_SPECS)

@@ -18,10 +18,10 @@ def key_of(method, arguments):
     return re.sub(r" -p Id,\S+", "", " ".join([method, *map(str, arguments)]))
 
 
-def run_command(words, environ_update=None, **_options):
+def run_command(words, environ_update=None, data=None, **_options):
     """Stands in for that method of `AnsibleModule`."""
     environment = {**os.environ, **(environ_update or {})}
-    done = subprocess.run(words, capture_output=True, stdin=subprocess.DEVNULL, env=environment, check=False)
+    done = subprocess.run(words, capture_output=True, input=data or b"", env=environment, check=False)
     return done.returncode, done.stdout, done.stderr
 
 

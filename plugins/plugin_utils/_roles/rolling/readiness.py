@@ -236,23 +236,27 @@ def _left_running_finding(look: Look, servers: Sequence[Server]) -> Finding:
     which = " and ".join(f"{name}{unit and f' (in the unit {unit})'}" for name, unit in places)
     if not look.has_default_services:
         return Finding(f"rolling_services may not restart {which}. If that is not meant, correct the list.")
-    refused = [(server, it) for server, it in look.containers.items() if server in servers]
-    causes = [f"{server.name} runs in {in_words(it.container)}, {it.obstacle}" for server, it in refused]
-    if not causes and look.facts.unanswered:
-        return Finding(
-            f"it is not known what runs {which}, because {look.facts.unanswered[0]}. Repair that, and run again.",
-            not look.has_before_tasks,
-        )
-    if not causes and look.facts.elsewhere:
-        causes = [f"no unit or container was found for {which}, and a server there runs in {look.facts.elsewhere[0]}"]
-    if causes:
-        return Finding(
-            f"{'; '.join(causes)}. Set rolling_maintenance_tasks to a file with your own tasks "
-            "(docs/guides/containers.md#containers-that-need-your-own-tasks).",
-            not look.has_before_tasks,
-        )
-    return Finding(
+    return Finding(_why_no_unit(look, servers, which), not look.has_before_tasks)
+
+
+def _why_no_unit(look: Look, servers: Sequence[Server], which: str) -> str:
+    own_tasks = (
+        "Set rolling_maintenance_tasks to a file with your own tasks "
+        "(docs/guides/containers.md#containers-that-need-your-own-tasks)."
+    )
+    contained = [(server, container) for server, container in look.containers.items() if server in servers]
+    if contained:
+        causes = (f"{server.name} runs in {in_words(found.container)}, {found.obstacle}" for server, found in contained)
+        return f"{'; '.join(causes)}. {own_tasks}"
+    if look.facts.unanswered:
+        return f"it is not known what runs {which}, because {look.facts.unanswered[0]}. Repair that, and run again."
+    if look.facts.elsewhere:
+        runner = look.facts.elsewhere[0]
+        return f"no unit or container was found for {which}, and a server there runs in {runner}. {own_tasks}"
+    ports = {port for process in look.facts.process for port in process.ports}
+    if all(server.port in ports and not server.pid for server in servers):
+        return f"the run cannot look for the unit of {which}, because that server has not told its process id."
+    return (
         f"no unit of systemd was found that restarts {which} and nothing else. Set rolling_maintenance_tasks to a "
-        "file with your own tasks. Or, if a restart of everything in a service is fine, name it in rolling_services.",
-        not look.has_before_tasks,
+        "file with your own tasks. Or, if a restart of everything in a service is fine, name it in rolling_services."
     )
