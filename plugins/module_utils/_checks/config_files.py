@@ -72,8 +72,8 @@ def sentinel_cannot_save(sentinel: Address, error: str) -> Check:
 @CheckSpec(
     "included_users",
     "From Redis 7.0 on, no included file has [a `user` or `loadmodule` line](../guides/redis-conf.md). Seen only "
-    "on the node's own host. On Valkey 8.1.0 and 8.1.1, no password has "
-    "[a character that a rewrite spoils](compatibility.md#redis-and-valkey).",
+    "on the node's own host. On Valkey 8.1.0 and 8.1.1, no password has a backslash or double quote, which a "
+    "rewrite spoils.",
     before=385,
     codes=("included_users",),
     warns_in_move=True,
