@@ -171,7 +171,7 @@ def test_resumed_run_starts_its_stopped_node_before_it_judges_the_others(workspa
         resumed = roll(site, "restart")
 
         assert resumed.message.startswith("Stopped at redis-c, in the checks before its maintenance"), resumed.stdout
-        assert "On redis-a, redis-c, the node would not start" in resumed.message
+        assert re.findall(r"On (\S+), the node would not start", resumed.message) == ["redis-a", "redis-c"]
         site.wait_until_healthy()
 
 

@@ -57,7 +57,7 @@ def test_second_edit_and_a_failover_restart_nothing_and_a_dry_run_or_a_late_one_
         assert "needs no restart, because CONFIG SET will change maxmemory 100mb -> 200mb" in plan_of(dry)
         assert "No restart is needed." in dry.stdout
         assert "past not_after" in roll(site, KIND, not_after="2020-01-01T00:00:00Z").message
-        assert "Not confirmed" in roll(site, KIND, confirm=True).message
+        assert "confirm needs an interactive terminal" in roll(site, KIND, confirm=True).message
         assert values(site, "maxmemory") == [str(100 * MB)] * 3
 
         assert if_needed(site)[0] == []

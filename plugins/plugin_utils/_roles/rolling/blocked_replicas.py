@@ -30,7 +30,6 @@ _SETTINGS_BEHIND = {
     "keys": ("replica-ignore-maxmemory", "replica-read-only"),
     "target_refuses_writes": ("stop-writes-on-bgsave-error", "save"),
     "min_replicas": ("min-replicas-to-write", "min-replicas-max-lag"),
-    "replica_priority": ("replica-priority",),
 }
 """The error of a blocker, or a difference that is not named after a setting -> the settings that can cause it."""
 
