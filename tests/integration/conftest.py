@@ -100,6 +100,7 @@ _SLOW_ON_HOSTS = tuple(
         "logins",
         "major_upgrade",
         "next_host",
+        "note_of_a_release",
         "packages",
         "second_master",
         "second_run",
