@@ -49,12 +49,18 @@ _HIDDEN = (
 )
 
 
+def safe_directive(typed: str) -> str:
+    """Return the first word of a line of redis.conf, which a space or a quote must follow; empty if that may be a password."""
+    directive = re.match(_DIRECTIVE, typed)
+    return directive.group() if directive else ""
+
+
 def without_secrets(line: str) -> str:
     """Return what may be shown of a line of a server, of systemd or of an engine; empty if nothing may."""
     if line.startswith(">>> "):
         # Redis repeats a bad line of its configuration.
-        directive = re.match(_DIRECTIVE, line[len(">>> '") :])
-        return f"that line sets {directive.group()}" if directive else ""
+        directive = safe_directive(line[len(">>> '") :])
+        return directive and f"that line sets {directive}"
     of_unit = re.match(rf"\[?/[^ :]*\.(service|conf):\d+[]:]( ({_COMPLAINT}))?", line)
     if of_unit:
         return f"{of_unit.group()} (hidden)"

@@ -19,7 +19,7 @@ from .directives import DISABLED, END_OF_INCLUDE, Line
 from .launch import Launch
 from .machine import Answer, Machine
 from .saved_values import Node, known_directives
-from .secrets import without_secrets
+from .secrets import safe_directive, without_secrets
 from .units import Units
 
 _TIMEOUT_S = 10
@@ -40,8 +40,9 @@ class _Directive(NamedTuple):
 
     def fault(self, reason: str) -> str:
         """Say why the server would end at this line. Any word of it may be a password."""
-        sets = without_secrets(f">>> '{self.place.typed.lower().expandtabs()}'")
-        return f"{self.place.path}, line {self.place.number}: " + ", and ".join(filter(None, [reason, sets]))
+        name = safe_directive(f"{self.place.typed.lower().expandtabs()} ")
+        line = f"line {self.place.number} ({name})" if name else f"line {self.place.number}"
+        return f"{self.place.path}, {line}: {reason}"
 
 
 def start_fault(machine: Machine, units: Units, launch: Launch, files: Files, node: Node) -> str:

@@ -103,7 +103,8 @@ def test_file_with_which_a_node_would_not_start_or_not_follow_is_refused(workspa
         append(site.hosts, "maxmemory-polcy allkeys-lru")
         said = refusal(site, "restart_if_needed", check=False, **ONLY_B, **logins)
         assert re.search(
-            rf"On redis-b.*, the node would not start: {FILE}, line \d+: the server says .Bad directive", said
+            rf"On redis-b.*, the node would not start: {FILE}, line \d+ \(maxmemory-polcy\): the server says .Bad directive",
+            said,
         )
         said = refusal(site, "restart_if_needed", **logins)
         assert ("redis-a" in said, "redis-c" in said, "restart none" in said, "broken_config" in said) == (True,) * 4
