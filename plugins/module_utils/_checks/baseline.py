@@ -99,7 +99,7 @@ def unmasked(baseline: Baseline, snapshot: Snapshot) -> Baseline:
         if not is_masked(node.address.host):
             nodes.append(node)
             continue
-        now = next((it for it in snapshot.nodes if node.run_id and it.run_id == node.run_id), None)
+        now = next((candidate for candidate in snapshot.nodes if node.run_id and candidate.run_id == node.run_id), None)
         if now is None:
             unread.append(f"a node with port {node.address.port}")
         else:

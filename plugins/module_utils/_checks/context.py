@@ -133,7 +133,7 @@ class CheckContext:
     @property
     def never_had_access(self) -> bool:
         """Whether no node could be queried, neither now nor in the baseline, as with access to the Sentinels only."""
-        return not self.nodes and self.baseline is not None and not any(it.reachable for it in self.baseline.nodes)
+        return not self.nodes and self.baseline is not None and not any(node.reachable for node in self.baseline.nodes)
 
     @property
     def failover_leaders(self) -> list[SentinelView]:

@@ -198,7 +198,7 @@ def _if_unreachable(snapshot: Snapshot, state: DeploymentState) -> Diagnosis | N
         if all(view.reachable or view.error_code == "unreachable" for view in snapshot.sentinels):
             symptoms |= {"sentinels_missing", "sentinel_unreachable", "sentinels_reachable"}
         return Diagnosis(check.detail, check.remedy, frozenset(symptoms))
-    denied = any(node_state(snapshot, it).condition == Condition.NO_ACCESS for it in state.reported)
+    denied = any(node_state(snapshot, address).condition == Condition.NO_ACCESS for address in state.reported)
     return None if denied else Diagnosis(state.headline)
 
 
@@ -241,7 +241,7 @@ def diagnosed_checks(snapshot: Snapshot, checks: Sequence[Check]) -> list[Check]
     found = diagnose(snapshot)
     if found is None:
         return _once_per_unqueried_node(snapshot, checks)
-    first = next((it for it in checks if it.status == CRITICAL), None)
+    first = next((check for check in checks if check.status == CRITICAL), None)
     # Only a finding that carries the remedy can stand in for the others on the terminal.
     cause = first.name if first is not None and found.explains(first.name) else ""
 
@@ -251,10 +251,10 @@ def diagnosed_checks(snapshot: Snapshot, checks: Sequence[Check]) -> list[Check]
         return check
 
     return [
-        replace(explained(it), detail=_with_headline(snapshot, found, it.detail, it.servers), caused_by="")
-        if it is first
-        else explained(it)
-        for it in checks
+        replace(explained(check), detail=_with_headline(snapshot, found, check.detail, check.servers), caused_by="")
+        if check is first
+        else explained(check)
+        for check in checks
     ]
 
 
@@ -265,7 +265,7 @@ def _once_per_unqueried_node(snapshot: Snapshot, checks: Sequence[Check]) -> lis
     """
     marked = list(checks)
     told: dict[tuple[Address, str], str] = {}
-    for index, check in sorted(enumerate(checks), key=lambda it: it[1].status != CRITICAL):
+    for index, check in sorted(enumerate(checks), key=lambda numbered: numbered[1].status != CRITICAL):
         nodes = [node for node in map(snapshot.node, check.servers) if node is not None and not node.reachable]
         if check.status == OK or not nodes or len(nodes) < len(check.servers):
             continue
@@ -296,16 +296,18 @@ def _if_refusing(snapshot: Snapshot, request: Request) -> str:
 
 def _if_two_masters(snapshot: Snapshot, state: DeploymentState) -> str:
     choose = Remedy("To see what each node has and to choose the master, run:", recover_command(snapshot))
-    others = [snapshot.node(it) for it in state.masters if not snapshot.same(it, snapshot.master_address)]
+    others = [
+        snapshot.node(address) for address in state.masters if not snapshot.same(address, snapshot.master_address)
+    ]
     named = snapshot.node(snapshot.master_address)
     if named is None or not named.is_master:
         epochs = {view.master.config_epoch for view in snapshot.monitoring_sentinels if view.master}
         is_split = len(state.reported) > 1 and len(epochs) == 1
         split = "The Sentinels report different masters with the same config-epoch, so they never converge."
         return Remedy(split, choose) if is_split else choose
-    if written := [it.address for it in others if it is not None and has_own_writes(snapshot, it)]:
+    if written := [node.address for node in others if node is not None and has_own_writes(snapshot, node)]:
         return hold_before_demotion(snapshot, written)
-    second = next(it for it in others if it is not None)
+    second = next(node for node in others if node is not None)
     return node_remedy(snapshot, NodeState(second.address, Condition.SECOND_MASTER, ""))
 
 
@@ -346,15 +348,17 @@ def _if_loading(snapshot: Snapshot) -> str:
 
 
 def _if_sentinels_are_wrong(snapshot: Snapshot, state: DeploymentState) -> str:
-    right = [it for it in snapshot.monitoring_sentinels if snapshot.same(it.current, state.masters[0])]
+    right = [
+        sentinel for sentinel in snapshot.monitoring_sentinels if snapshot.same(sentinel.current, state.masters[0])
+    ]
     if right and (entry := right[0].master):
-        wrong = [it for it in snapshot.monitoring_sentinels if it not in right]
+        wrong = [sentinel for sentinel in snapshot.monitoring_sentinels if sentinel not in right]
         if not all(map(has_never_reached_master, wrong)):
             # Why some Sentinels differ from the others is the finding of ``sentinels_agree``.
             return ""
         master = snapshot.for_other_hosts(entry.address)
         return (
-            f"{with_verb([it.address for it in wrong], 'is', 'are', 'Sentinel')} misconfigured: the monitored address"
+            f"{with_verb([sentinel.address for sentinel in wrong], 'is', 'are', 'Sentinel')} misconfigured: the monitored address"
             f" has never answered. Stop {'each' if wrong[1:] else 'it'}, correct the line in its file to `sentinel"
             f" monitor {entry.name} {master.host} {master.port} {entry.quorum}`, and start it."
         )
@@ -382,7 +386,7 @@ def _is_half_moved(snapshot: Snapshot) -> bool:
 
 def _would_recover_refuse(snapshot: Snapshot, state: DeploymentState, outage: Outage) -> bool:
     """Return whether the outage rule keeps ``recover`` from going on without an unreachable master."""
-    has_taken_over = any(snapshot.same(master, it) for master in state.masters for it in state.reported)
+    has_taken_over = any(snapshot.same(master, reported) for master in state.masters for reported in state.reported)
     return outage.step in (Step.START_MASTER, Step.REPAIR_NETWORK) and not has_taken_over
 
 
@@ -403,8 +407,8 @@ def _if_dead(snapshot: Snapshot, outage: Outage, request: Request) -> str:
 
 def _has_eligible_replica(snapshot: Snapshot, request: Request) -> bool:
     return any(
-        it.eligible and node_state(snapshot, it.address).condition != Condition.DEAD
-        for it in assess_replicas(snapshot, request.max_lag_bytes)
+        replica.eligible and node_state(snapshot, replica.address).condition != Condition.DEAD
+        for replica in assess_replicas(snapshot, request.max_lag_bytes)
     )
 
 

@@ -106,18 +106,27 @@ def as_check(replica: Address, differences: Sequence[Difference], status: Status
 
     ``override`` is appended to the remedy, and tells the user how to switch over anyway.
     """
-    remedies = dict.fromkeys(it.remedy for it in differences[:MAX_NAMED])
+    remedies = dict.fromkeys(difference.remedy for difference in differences[:MAX_NAMED])
     # A setting can also be wrong on both nodes.
-    verb = "has a problem with" if all(it.master == it.replica for it in differences) else "differs from the master in"
-    other_waivers = {it.waived_by for it in differences if it.weight >= Weight.CRITICAL}
+    verb = (
+        "has a problem with"
+        if all(difference.master == difference.replica for difference in differences)
+        else "differs from the master in"
+    )
+    other_waivers = {difference.waived_by for difference in differences if difference.weight >= Weight.CRITICAL}
     return Check(
         differences[0].check,
         status,
         f"{replica} {verb} {described(differences)}",
         " ".join([*remedies, override]).strip(),
         tuple(
-            {"setting": it.setting, "master": it.master, "replica": it.replica, "consequence": it.consequence}
-            for it in differences[:MAX_ROWS]
+            {
+                "setting": difference.setting,
+                "master": difference.master,
+                "replica": difference.replica,
+                "consequence": difference.consequence,
+            }
+            for difference in differences[:MAX_ROWS]
         ),
         waived_by=other_waivers.pop() if status == CRITICAL and len(other_waivers) == 1 else "",
     ).about(replica)

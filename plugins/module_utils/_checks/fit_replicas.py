@@ -87,7 +87,11 @@ def check_fit_replicas(context: CheckContext) -> list[Check]:
         _replica_remedy(context, replica.address, code) for replica in ineligible for code, _text in replica.reasons
     )
     detail = f"{count}, {wanted} {'is' if wanted == 1 else 'are'} required" + (f" ({reasons})" if reasons else "")
-    if reasons and not eligible and all(code in _NOT_QUERIED for it in replicas for code, _text in it.reasons):
+    if (
+        reasons
+        and not eligible
+        and all(code in _NOT_QUERIED for replica in replicas for code, _text in replica.reasons)
+    ):
         detail = f"no replica could be checked ({reasons})"
     remedy = Remedy(*remedies) or "Attach more replicas, or lower min_fit_replicas."
     return [finding(CRITICAL, detail, remedy).about(*(replica.address for replica in ineligible))]
@@ -144,7 +148,7 @@ class ReplicaHealth:
         codes = {code for code, _text in self.reasons} - ({"node_unreachable"} if state.in_sync else set())
         if codes == {"target_never_promoted"}:
             # Priority 0 is deliberate, so ignore drawbacks that would only matter after a promotion.
-            faults = [it for it in self.reservations if it[0] in _FAULTS_OF_ANY_REPLICA]
+            faults = [reservation for reservation in self.reservations if reservation[0] in _FAULTS_OF_ANY_REPLICA]
             sync = "has no link to the master" if state.condition in WITHOUT_LINK else "is in sync"
             text = f"replica {self.address} {sync}, and has replica-priority 0, so it is never promoted"
             return self._check(context, WARNING, f"{text}; {_texts(faults)}", faults) if faults else ok(text)
@@ -264,7 +268,9 @@ def _other_version(node: NodeView, master: NodeView) -> tuple[str, str]:
 def _answering(snapshot: Snapshot) -> tuple[tuple[NodeView, ...], int]:
     """Return the reachable nodes of this deployment, and the lowest offset that a replica among them has applied."""
     nodes = tuple(node for node in own_nodes(snapshot) if node.reachable)
-    return nodes, min((it.replication.applied_offset for it in nodes if it.replication and not it.is_master), default=0)
+    return nodes, min(
+        (node.replication.applied_offset for node in nodes if node.replication and not node.is_master), default=0
+    )
 
 
 def _backlog_reservations(context: CheckContext, node: NodeView, master: NodeView) -> list[tuple[str, str]]:

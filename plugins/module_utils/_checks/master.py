@@ -118,18 +118,18 @@ def check_second_masters(snapshot: Snapshot, master: NodeView) -> list[Check]:
     A master of another deployment is reported as ``foreign_node`` instead.
     """
     states = (
-        node_state(snapshot, it.address)
-        for it in own_nodes(snapshot)
-        if it.is_master and not snapshot.same(it.address, master.address)
+        node_state(snapshot, node.address)
+        for node in own_nodes(snapshot)
+        if node.is_master and not snapshot.same(node.address, master.address)
     )
     # A master that is loading becomes a second one in a moment.
     return [
         refusal(
             "two_masters",
-            f"{it.address} {'is a second master, and ' if it.condition == Condition.LOADING else ''}{it.cause}",
-            node_remedy(snapshot, replace(it, condition=Condition.SECOND_MASTER)),
+            f"{state.address} {'is a second master, and ' if state.condition == Condition.LOADING else ''}{state.cause}",
+            node_remedy(snapshot, replace(state, condition=Condition.SECOND_MASTER)),
         )
-        for it in states
+        for state in states
     ]
 
 
@@ -139,14 +139,16 @@ def check_promoted_replicas(snapshot: Snapshot) -> list[Check]:
     For example, an operator sent it ``REPLICAOF NO ONE``, and clients have written to it since. A switchover would make
     it a replica again and discard those writes.
     """
-    others = [it for it in own_nodes(snapshot) if not snapshot.same(it.address, snapshot.master_address)]
+    others = [node for node in own_nodes(snapshot) if not snapshot.same(node.address, snapshot.master_address)]
     named = snapshot.node(snapshot.master_address)
-    continued = {it.replication.replid2 for it in (*others, named) if it is not None and it.replication is not None}
+    continued = {
+        node.replication.replid2 for node in (*others, named) if node is not None and node.replication is not None
+    }
     return [
-        refusal("two_masters", f"{it.address} {node_state(snapshot, it.address).cause}")
-        for it in others
-        if it.replication and it.is_master and holds_data(it)
-        if it.replication.replid2 != NO_REPLID and it.replication.replid not in continued
+        refusal("two_masters", f"{node.address} {node_state(snapshot, node.address).cause}")
+        for node in others
+        if node.replication and node.is_master and holds_data(node)
+        if node.replication.replid2 != NO_REPLID and node.replication.replid not in continued
     ]
 
 

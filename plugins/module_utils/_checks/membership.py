@@ -125,7 +125,9 @@ def check_foreign_nodes(snapshot: Snapshot) -> list[Check]:
         return [ok("no listed node was seen to belong to another deployment")]
     # A switchover would overwrite these nodes, so it still has to wait until they are identified.
     unknown = [node_state(snapshot, node.address) for node in foreign if may_follow_our_node(snapshot, node)]
-    checks = [refusal("foreign_node", f"{it.address} {it.cause}", node_remedy(snapshot, it)) for it in unknown]
+    checks = [
+        refusal("foreign_node", f"{state.address} {state.cause}", node_remedy(snapshot, state)) for state in unknown
+    ]
     certain = [node for node in foreign if not may_follow_our_node(snapshot, node)]
     return (_report_foreign(snapshot, certain) if certain else []) + checks
 
@@ -198,11 +200,17 @@ def check_duplicate_addresses(snapshot: Snapshot) -> list[Check]:
     if not found:
         return _warn_of_loopback(snapshot) or [ok("no server was seen to be listed under several addresses")]
     details = dict.fromkeys(
-        f"{joined(it.addresses)} are one server, but Sentinel lists it several times"
-        + (", by IPv4 and by IPv6" if len({":" in one.host for one in it.addresses if not is_name(one)}) > 1 else "")
-        for it in found
+        f"{joined(duplicate.addresses)} are one server, but Sentinel lists it several times"
+        + (
+            ", by IPv4 and by IPv6"
+            if len({":" in address.host for address in duplicate.addresses if not is_name(address)}) > 1
+            else ""
+        )
+        for duplicate in found
     )
-    steps = dict.fromkeys(_how_to_keep(snapshot, _address_to_keep(snapshot, it.addresses)) for it in found)
+    steps = dict.fromkeys(
+        _how_to_keep(snapshot, _address_to_keep(snapshot, duplicate.addresses)) for duplicate in found
+    )
     remedy = Remedy(*steps, "Then make the Sentinels forget the other address:", forget_command(snapshot))
     return [refusal("one_address", "; ".join(details), remedy)]
 
@@ -246,13 +254,13 @@ def _address_to_keep(snapshot: Snapshot, addresses: Sequence[Address]) -> Addres
     in_use = {line.address for line in master.replication.attached} if master and master.replication else set()
     is_ipv6 = snapshot.master_address is not None and ":" in snapshot.identity(snapshot.master_address).host
     return max(
-        sorted([it for it in addresses if not is_loopback(it.host)] or addresses),
-        key=lambda it: (
-            it == snapshot.master_address,
-            it.host == configured,
-            is_name(it),
-            (":" in it.host) == is_ipv6,
-            it not in in_use,
+        sorted([address for address in addresses if not is_loopback(address.host)] or addresses),
+        key=lambda address: (
+            address == snapshot.master_address,
+            address.host == configured,
+            is_name(address),
+            (":" in address.host) == is_ipv6,
+            address not in in_use,
         ),
     )
 

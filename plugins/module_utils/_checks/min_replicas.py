@@ -42,7 +42,9 @@ def check_min_replicas(context: CheckContext) -> list[Check]:
             if context.master is None
             else checks or [_passing_finding([context.master], "min-replicas-to-write is met")]
         )
-    candidates = [it for it in assess_replicas(context.snapshot, context.thresholds.max_lag_bytes) if it.electable]
+    candidates = [
+        replica for replica in assess_replicas(context.snapshot, context.thresholds.max_lag_bytes) if replica.electable
+    ]
     if short := [text for replica in candidates if (text := too_few_after(context.snapshot, replica.address))]:
         unmet = would_refuse_writes(context.snapshot, short)
         checks.append(unmet if len(short) == len(candidates) else replace(unmet, status=WARNING))
@@ -103,7 +105,7 @@ def check_writes_without(snapshot: Snapshot, promoted: Address, hosts: Sequence[
     node = snapshot.node(promoted)
     if node is None or not hosts:
         return []
-    left = sum(not snapshot.on_host(it.address, hosts) for it in followers_after(snapshot, node))
+    left = sum(not snapshot.on_host(follower.address, hosts) for follower in followers_after(snapshot, node))
     if left >= wanted_replicas(node):
         return []
     return [

@@ -32,7 +32,9 @@ def check_move_possible(context: CheckContext) -> list[Check]:
     if context.forecast.would:
         return [ok(f"the failover module would {context.forecast.would}")]
     # ``no_lossless_way`` is only a consequence of the other reasons.
-    reasons = [it for it in context.forecast.reasons if it["name"] != "no_lossless_way"] or context.forecast.reasons
+    reasons = [
+        reason for reason in context.forecast.reasons if reason["name"] != "no_lossless_way"
+    ] or context.forecast.reasons
     new = [reason for reason in reasons if not _is_reported(reason, context)]
     if not new:
         return []
@@ -49,5 +51,7 @@ def _is_reported(reason: Mapping[str, Any], context: CheckContext) -> bool:
     failed = critical(context.earlier)
     if any(reason["name"] in DECLARED[check.name].spec.codes or reason["detail"] in check.detail for check in failed):
         return True
-    unreachable = {str(it) for check in failed for it in check.servers if not is_reachable(context.snapshot, it)}
+    unreachable = {
+        str(server) for check in failed for server in check.servers if not is_reachable(context.snapshot, server)
+    }
     return bool(reason["servers"]) and unreachable.issuperset(reason["servers"])

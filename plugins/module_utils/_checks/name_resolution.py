@@ -21,7 +21,7 @@ FIRST_WITH_RESOLVE_HOSTNAMES = (6, 2, 0)
 
 def resolve_first(views: Collection[SentinelView], missed: Iterable[Address], otherwise: str) -> str:
     """Return the remedy ``otherwise``, preceded by name resolution if a server that ``views`` miss has a host name."""
-    names = sorted({it.host for it in missed if is_name(it)})
+    names = sorted({address.host for address in missed if is_name(address)})
     if not names:
         return otherwise
     has_setting = any(view.version >= FIRST_WITH_RESOLVE_HOSTNAMES for view in views)
@@ -34,5 +34,9 @@ def resolve_first(views: Collection[SentinelView], missed: Iterable[Address], ot
 
 def missed_peers(snapshot: Snapshot, view: SentinelView) -> list[Address]:
     """Return the running Sentinels that ``view`` does not know or does not reach, as their peers list them."""
-    others = (snapshot.listed(it) or it.address for it in snapshot.monitoring_sentinels if it is not view)
-    return [it for it in others if not any(snapshot.same(row.address, it) and not row.down for row in view.peers)]
+    others = (snapshot.listed(peer) or peer.address for peer in snapshot.monitoring_sentinels if peer is not view)
+    return [
+        address
+        for address in others
+        if not any(snapshot.same(row.address, address) and not row.down for row in view.peers)
+    ]

@@ -38,7 +38,10 @@ def check_quorum(snapshot: Snapshot) -> list[Check]:
     return [
         refusal(
             "no_quorum",
-            joined_by_fault(f"Sentinel {it.address}: {it.quorum_detail}{_quorum_facts(snapshot, it)}" for it in bad),
+            joined_by_fault(
+                f"Sentinel {sentinel.address}: {sentinel.quorum_detail}{_quorum_facts(snapshot, sentinel)}"
+                for sentinel in bad
+            ),
             " ".join(dict.fromkeys(_why_no_quorum(snapshot, view) for view in bad)),
         )
     ]
@@ -71,7 +74,9 @@ def _quorum_facts(snapshot: Snapshot, view: SentinelView) -> str:
 
 def _sees_master_down_alone(snapshot: Snapshot, view: SentinelView) -> bool:
     others = [other.master for other in snapshot.monitoring_sentinels if other is not view and other.master]
-    return bool(view.master and view.master.flags & CALLED_DOWN) and any(not it.flags & CALLED_DOWN for it in others)
+    return bool(view.master and view.master.flags & CALLED_DOWN) and any(
+        not master.flags & CALLED_DOWN for master in others
+    )
 
 
 def _why_no_quorum(snapshot: Snapshot, view: SentinelView) -> str:

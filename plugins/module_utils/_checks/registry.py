@@ -79,7 +79,7 @@ SUBJECTS = (
 )
 """The files that declare checks. They are imported by name, because Ansible ships only imported files to a host."""
 
-CHECKS = {name: it.spec for name, it in sorted(DECLARED.items())}
+CHECKS = {name: declared.spec for name, declared in sorted(DECLARED.items())}
 """Every check, by name."""
 _OF_HOSTS = ("host_login", "dir_writable", "sentinel_acl", "broken_config")
 WAIVABLE = frozenset({*CHECKS, "marker", "master_settled", "replica_in_sync", "sentinel_agrees", *_OF_HOSTS})
@@ -99,7 +99,7 @@ def unmet(snapshot: Snapshot, *required: Required) -> list[Check]:
     Each finding is named by its error code. The order is the one in which a refused switchover reports them.
     """
     context = CheckContext(snapshot)
-    in_order = sorted(DECLARED.values(), key=lambda it: it.spec.refuses_at or it.spec.before)
+    in_order = sorted(DECLARED.values(), key=lambda declared: declared.spec.refuses_at or declared.spec.before)
     return critical(
         check
         for kind in required

@@ -35,10 +35,10 @@ def check_replica_follows(context: CheckContext) -> list[Check]:
         if not snapshot.same(node.address, snapshot.master_address) and not is_held(node)
     ]
     return [
-        ok(f"{it.address} {it.cause}")
-        if it.in_sync
-        else finding(CRITICAL, f"{it.address} {it.cause}", node_remedy(snapshot, it))
-        for it in states
+        ok(f"{state.address} {state.cause}")
+        if state.in_sync
+        else finding(CRITICAL, f"{state.address} {state.cause}", node_remedy(snapshot, state))
+        for state in states
     ]
 
 

@@ -38,17 +38,17 @@ _LET_IT_DISCOVER = (
 
 def how_to_resolve(snapshot: Snapshot, replicas: Collection[Address]) -> str:
     """Return the remedy if Sentinel may be ignoring some of ``replicas`` for their host names, or an empty string."""
-    unlisted = [it for it in unlisted_replicas(snapshot) if it.address in replicas]
+    unlisted = [node for node in unlisted_replicas(snapshot) if node.address in replicas]
     # Sentinel does connect to a replica that is merely hidden by ``replica-announced no``.
-    named = [it for it in unlisted if is_name(it.address) and not it.watchers]
+    named = [node for node in unlisted if is_name(node.address) and not node.watchers]
     if not named:
         return ""
     has_setting = any(view.version >= FIRST_WITH_RESOLVE_HOSTNAMES for view in snapshot.monitoring_sentinels)
     send = ", and send every Sentinel SENTINEL CONFIG SET resolve-hostnames yes" * has_setting
-    may_hide = any(not it.reachable or it.info.get("replica_announced") == "0" for it in unlisted)
+    may_hide = any(not node.reachable or node.info.get("replica_announced") == "0" for node in unlisted)
     return (
         "Sentinel ignores a replica that announces a host name, unless it resolves that name. Check that the Sentinels'"
-        f" hosts can resolve {joined(dict.fromkeys(it.address.host for it in named))}{send}. Then wait ten seconds."
+        f" hosts can resolve {joined(dict.fromkeys(node.address.host for node in named))}{send}. Then wait ten seconds."
     ) + " It also hides a replica that has replica-announced no." * may_hide
 
 
@@ -63,7 +63,7 @@ def check_replicas_exist(snapshot: Snapshot) -> list[Check]:
                 "no_replica",
                 f"no Sentinel lists a replica of {snapshot.master_name}, but these are attached to the master: "
                 + joined(node.address for node in unlisted),
-                how_to_resolve(snapshot, [it.address for it in unlisted])
+                how_to_resolve(snapshot, [node.address for node in unlisted])
                 or _SHOW_IT.format(save=how_to_save(*unlisted)),
             )
         ]
@@ -98,7 +98,7 @@ def check_known_replicas(context: CheckContext) -> list[Check]:
             checks.append(
                 finding(
                     WARNING,
-                    f"{with_verb([it.address for it in missing], 'does', 'do', 'Sentinel')} not know replica {shown},"
+                    f"{with_verb([sentinel.address for sentinel in missing], 'does', 'do', 'Sentinel')} not know replica {shown},"
                     " others do",
                     resolve_first(missing, [shown], _LET_IT_DISCOVER),
                 )
@@ -162,7 +162,11 @@ def check_hidden_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Check]
     lags, writes would be lost. Changing the replica's priority is not a safe way to prevent that, because we cannot see
     whether Sentinel has noticed the change.
     """
-    behind = [it for it in assess_replicas(snapshot, max_lag_bytes) if it.hidden and it.electable and not it.in_sync]
+    behind = [
+        replica
+        for replica in assess_replicas(snapshot, max_lag_bytes)
+        if replica.hidden and replica.electable and not replica.in_sync
+    ]
     if not behind:
         return [
             ok(
@@ -181,8 +185,10 @@ def hidden_check(snapshot: Snapshot, replicas: Iterable[Eligibility], what: str)
     listed = list(replicas)
     return refusal(
         "hidden_replica",
-        "; ".join(f"{it.address} {what}" + (f" ({it.why_not})" if it.why_not else "") for it in listed),
-        how_to_resolve(snapshot, [it.address for it in listed])
+        "; ".join(
+            f"{replica.address} {what}" + (f" ({replica.why_not})" if replica.why_not else "") for replica in listed
+        ),
+        how_to_resolve(snapshot, [replica.address for replica in listed])
         or "Check that the replica is reachable. If Sentinel does not list it within ten seconds, send it CONFIG SET "
         "replica-announced yes, or CONFIG SET replica-priority 0 so that it is never promoted. Then wait ten "
         "seconds, and run again.",

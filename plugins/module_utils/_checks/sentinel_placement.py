@@ -38,7 +38,7 @@ def check_sentinel_placement(snapshot: Snapshot) -> list[Check]:
 def check_host_of_master(snapshot: Snapshot, master: Address) -> list[Check]:
     """Warn if losing this master's host would also take down too many Sentinels for a failover."""
     host = (master.host,)
-    if not snapshot.monitoring_sentinels or all(snapshot.on_host(it.address, host) for it in own_nodes(snapshot)):
+    if not snapshot.monitoring_sentinels or all(snapshot.on_host(node.address, host) for node in own_nodes(snapshot)):
         return []
     # A Sentinel may have been asked on loopback. The others know its real address.
     sentinels = [snapshot.listed(view) or view.address for view in snapshot.present_sentinels]

@@ -61,7 +61,7 @@ def _check_reachable(context: CheckContext) -> list[Check]:
 def check_sentinels_reachable(snapshot: Snapshot, min_sentinels: int | None) -> list[Check]:
     """Check that at least ``min_sentinels`` Sentinels are reachable. ``None`` requires all known Sentinels."""
     found, unlisted = _check_enough_reachable(snapshot, min_sentinels), check_unlisted_sentinels(snapshot)
-    return [*(it for it in found if it.status != OK), *unlisted] or found
+    return [*(check for check in found if check.status != OK), *unlisted] or found
 
 
 def check_unlisted_sentinels(snapshot: Snapshot) -> list[Check]:
@@ -114,9 +114,9 @@ def _is_any_only_heard(snapshot: Snapshot, missing: list[SentinelView]) -> bool:
     """Return whether one of these Sentinels still sends hellos, although another cannot reach it at that address."""
     rows = (row for view in snapshot.monitoring_sentinels for row in view.peers if row.down)
     return any(
-        snapshot.same(row.address, it.address) and is_heard_since(snapshot, row.address, row.last_ok_ping_ms)
+        snapshot.same(row.address, sentinel.address) and is_heard_since(snapshot, row.address, row.last_ok_ping_ms)
         for row in rows
-        for it in missing
+        for sentinel in missing
     )
 
 
@@ -129,7 +129,7 @@ def _remedy_for_missing(snapshot: Snapshot, missing: list[SentinelView]) -> str:
         return STALLED_SENTINEL + accept
     peers = (row for view in snapshot.monitoring_sentinels for row in view.peers)
     rows = [row for row in peers if not row.down and row.last_ok_ping_ms < DEAD_AFTER_MS]
-    if all(any(snapshot.same(row.address, it.address) for row in rows) for it in missing):
+    if all(any(snapshot.same(row.address, sentinel.address) for row in rows) for sentinel in missing):
         return REACH_IT + accept
     return (f"{STALLED_SENTINEL} " if stalled else "") + (
         f"Start {'each' if missing[1:] else 'it'}, or check its bind and firewall.{accept}"
@@ -214,8 +214,8 @@ def check_sentinels_agree(snapshot: Snapshot) -> list[Check]:
         if view.master
     }
     # The run has found that server by itself. But after a switchover, that Sentinel would list it twice.
-    strays = {it for view in views if (it := view.current) in snapshot.remote_loopbacks and it is not None}
-    if len(opinions) <= 1 and all(snapshot.address_to_send(it) == it for it in strays):
+    strays = {master for view in views if (master := view.current) in snapshot.remote_loopbacks and master is not None}
+    if len(opinions) <= 1 and all(snapshot.address_to_send(stray) == stray for stray in strays):
         return [ok(f"all Sentinels that answer report {snapshot.master_address}")]
     text = "; ".join(
         f"{view.address} reports {view.current} with epoch {view.master.config_epoch}" for view in views if view.master
@@ -254,7 +254,9 @@ def _why_they_disagree(snapshot: Snapshot, opinions: set[tuple[Address | None, i
     ids = {entry.run_id for entry in entries}
     if len(opinions) == 1 or (len(ids) == 1 and "" not in ids and len({address for address, _epoch in opinions}) > 1):
         reported = [entry.address for entry in entries]
-        best = snapshot.address_to_send(max(reported, key=lambda it: (not is_loopback(it.host), reported.count(it))))
+        best = snapshot.address_to_send(
+            max(reported, key=lambda address: (not is_loopback(address.host), reported.count(address)))
+        )
         return (
             "These are several addresses of one server (one run id). For each Sentinel that does not report"
             f" {best}, one at a time: {how_to_repoint(snapshot.master_name, snapshot.for_other_hosts(best))}. If it"

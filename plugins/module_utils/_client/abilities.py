@@ -57,14 +57,19 @@ def read_abilities(pool: ConnectionPool, snapshots: Mapping[str, Snapshot], serv
 
     The calls are those on the master's other nodes, because a restart resets a node's statistics.
     """
-    names = [name for name, it in snapshots.items() if any(str(node.address) in servers for node in own_nodes(it))]
+    names = [
+        name
+        for name, snapshot in snapshots.items()
+        if any(str(node.address) in servers for node in own_nodes(snapshot))
+    ]
     abilities, calls = _of_sentinels(pool, snapshots.values(), servers), {}
     for name, answer in pool.gather(names, lambda name: _of_nodes(pool, snapshots[name], servers)).items():
         if not isinstance(answer, ServerError):
             abilities.update(answer[0])
             calls[name] = answer[1]
     printable = {
-        server: {kind: list(map(shown, names)) for kind, names in it.items()} for server, it in abilities.items()
+        server: {kind: list(map(shown, names)) for kind, names in by_kind.items()}
+        for server, by_kind in abilities.items()
     }
     return {"abilities": printable, "calls": calls}
 
@@ -72,21 +77,26 @@ def read_abilities(pool: ConnectionPool, snapshots: Mapping[str, Snapshot], serv
 def _of_nodes(
     pool: ConnectionPool, snapshot: Snapshot, servers: Collection[str]
 ) -> tuple[dict[str, Abilities], dict[str, int]]:
-    nodes = [it for it in own_nodes(snapshot) if it.reachable]
-    own = [it for it in nodes if str(it.address) in servers]
-    uses = {it.address: _use(pool, it.address, it in own or it.is_master) for it in nodes}
-    calls = sum((uses[it.address].calls for it in nodes if it not in own), Counter[str]())
+    nodes = [node for node in own_nodes(snapshot) if node.reachable]
+    own = [node for node in nodes if str(node.address) in servers]
+    uses = {node.address: _use(pool, node.address, node in own or node.is_master) for node in nodes}
+    calls = sum((uses[node.address].calls for node in nodes if node not in own), Counter[str]())
     called = {name: count for name, count in calls.items() if name not in OF_THE_SERVERS}
     # The master's clients come to a replica when it takes over.
     clients = [row for use in uses.values() for row in use.clients]
-    of_fellows = {"settings_at_run_time": [str(it) for it, use in uses.items() if use.may_have_set]}
-    further = (row.local_host for it, use in uses.items() for row in use.clients if row.local_host not in ("", it.host))
+    of_fellows = {"settings_at_run_time": [str(address) for address, use in uses.items() if use.may_have_set]}
+    further = (
+        row.local_host
+        for address, use in uses.items()
+        for row in use.clients
+        if row.local_host not in ("", address.host)
+    )
     of_fellows["used_addresses"] = sorted(set(further))
-    found = {str(it.address): {**_of_node(pool, it, called, clients), **of_fellows} for it in own}
+    found = {str(node.address): {**_of_node(pool, node, called, clients), **of_fellows} for node in own}
     # A node that replaces a dead master has neither that one nor itself as a replica.
     left = max(0, len(own_nodes(snapshot)) - 2)
-    for it in own:
-        found[str(it.address)]["writes_after_failover"] = ["writes_after_failover"] * (wanted_replicas(it) <= left)
+    for node in own:
+        found[str(node.address)]["writes_after_failover"] = ["writes_after_failover"] * (wanted_replicas(node) <= left)
     return found, called
 
 
@@ -96,7 +106,7 @@ def _use(pool: ConnectionPool, address: Address, with_clients: bool) -> _Use:
         replies = client.query_many([("INFO", "commandstats"), *questions * with_clients], keep_errors=True)
     statistics, own_id, listed = (*replies, None, None)[:3]
     rows = parse_client_list(listed) if isinstance(listed, str) else ()
-    clients = [it for it in rows if it.is_application and it.id != own_id]
+    clients = [row for row in rows if row.is_application and row.id != own_id]
     # Before Redis 7.0, all subcommands count as one.
     return _Use(count_calls(str(statistics)), clients, bool({"config|set", "config"} & parse_commands(str(statistics))))
 
@@ -113,17 +123,17 @@ def _of_node(pool: ConnectionPool, node: NodeView, called: Iterable[str], client
         "appendonly": ["appendonly"] * (node.info.get("aof_enabled") == "1"),
         "config_file": ["config_file"] * bool(node.info.get("config_file")),
         "priority": ["priority"] * (node.number("replica-priority") != 0),
-        "connected_users": sorted({it.user for it in clients}),
-        "socket_users": sorted({it.user for it in clients if "U" in it.flags}),
+        "connected_users": sorted({row.user for row in clients}),
+        "socket_users": sorted({row.user for row in clients if "U" in row.flags}),
     }
     if "save" in node.config:
         found["save"] = ["save"] * bool(node.config["save"])
     if isinstance(socket, list):
-        found["unixsocket"] = [str(it) for it in socket[1:] if it]
+        found["unixsocket"] = [str(path) for path in socket[1:] if path]
     if isinstance(bind, list):
         # Replication shows that the node's own address works. Before Redis 6.2, no address means all.
-        bound = (it.lstrip("-") for it in " ".join(map(str, bind[1:])).split() or ("*", "::*"))
-        found["bind"] = [it for it in bound if it != node.address.host]
+        bound = (bind_host.lstrip("-") for bind_host in " ".join(map(str, bind[1:])).split() or ("*", "::*"))
+        found["bind"] = [host for host in bound if host != node.address.host]
     if users is not None:
         found["users"] = sorted(_enabled(users))
     if isinstance(rows, list):
@@ -142,28 +152,31 @@ def _of_sentinels(
     for snapshot in snapshots:
         for view in snapshot.monitoring_sentinels:
             views.setdefault(view.address, []).append((view, len(snapshot.present_sentinels)))
-    own = [it for it in views if str(it) in servers]
-    lists = pool.gather(views if own else (), lambda it: pool.sentinel(it).query("ACL", "LIST"))
-    users = {address: _enabled(it) for address, it in lists.items() if isinstance(it, list)}
-    peers = [them for address, them in users.items() if address not in own]
+    own = [address for address in views if str(address) in servers]
+    lists = pool.gather(views if own else (), lambda address: pool.sentinel(address).query("ACL", "LIST"))
+    users = {address: _enabled(reply) for address, reply in lists.items() if isinstance(reply, list)}
+    peers = [peer_users for address, peer_users in users.items() if address not in own]
     # Sentinels of Redis 6.0 have no users.
-    users |= {it: {} for it in own if views[it][0][0].version < (6, 2, 0)}
-    logins = pool.gather((it for it in own if it in users), lambda it: _logins(pool, it, users[it], peers))
-    known = {address: it for address, it in logins.items() if not isinstance(it, ServerError)}
-    return {str(it): {**_settings(views[it]), **known.get(it, {})} for it in own}
+    users |= {address: {} for address in own if views[address][0][0].version < (6, 2, 0)}
+    logins = pool.gather(
+        (address for address in own if address in users), lambda address: _logins(pool, address, users[address], peers)
+    )
+    known = {address: answer for address, answer in logins.items() if not isinstance(answer, ServerError)}
+    return {str(address): {**_settings(views[address]), **known.get(address, {})} for address in own}
 
 
 def _settings(views: Sequence[tuple[SentinelView, int]]) -> Abilities:
     """Return the masters for which a Sentinel has each ability. ``views`` has its view of each, and how many watch it."""
     entries = [(view.master, count) for view, count in views if view.master]
     return {
-        "client-reconfig-script": [it.name for it, _count in entries if it.client_reconfig_script],
-        "notification-script": [it.name for it, _count in entries if it.notification_script],
-        "quorum": [it.name for it, count in entries if it.quorum < count or count < 3],
+        "client-reconfig-script": [master.name for master, _count in entries if master.client_reconfig_script],
+        "notification-script": [master.name for master, _count in entries if master.notification_script],
+        "quorum": [master.name for master, count in entries if master.quorum < count or count < 3],
         "timeouts": [
-            it.name
-            for it, _count in entries
-            if it.down_after_ms in WORKING_DOWN_AFTER_MS and it.failover_timeout_ms >= WORKING_FAILOVER_TIMEOUT_MS
+            master.name
+            for master, _count in entries
+            if master.down_after_ms in WORKING_DOWN_AFTER_MS
+            and master.failover_timeout_ms >= WORKING_FAILOVER_TIMEOUT_MS
         ],
     }
 
@@ -174,18 +187,18 @@ def _logins(
     """Return a Sentinel's users, those that have a password of its ``peers``, and those that may make use of it."""
 
     def shares_a_password(name: str) -> bool:
-        ours, others = users[name].passwords, [it[name].passwords for it in peers if name in it]
+        ours, others = users[name].passwords, [peer[name].passwords for peer in peers if name in peer]
         # AUTH with a password alone is an error where the user default has none.
         is_open = ours is None and name != "default"
-        return is_open or not others or any(ours == it or (ours and it and ours & it) for it in others)
+        return is_open or not others or any(ours == theirs or (ours and theirs and ours & theirs) for theirs in others)
 
     def dry_runs(name: str) -> list[Any]:
-        questions = [("ACL", "DRYRUN", name, "SENTINEL", *it) for it in _USES_OF_A_SENTINEL]
+        questions = [("ACL", "DRYRUN", name, "SENTINEL", *arguments) for arguments in _USES_OF_A_SENTINEL]
         return pool.sentinel(address).query_many(list(questions), keep_errors=True)
 
     found = {"sentinel_users": sorted(users), "sentinel_passwords": sorted(filter(shares_a_password, users))}
     replies = {name: dry_runs(name) for name in users}
     # Redis 6.2 has no ACL DRYRUN.
-    if not any(isinstance(it, ReplyError) for them in replies.values() for it in them):
-        found["sentinel_rights"] = sorted(name for name, them in replies.items() if "OK" in them)
+    if not any(isinstance(reply, ReplyError) for user_replies in replies.values() for reply in user_replies):
+        found["sentinel_rights"] = sorted(name for name, user_replies in replies.items() if "OK" in user_replies)
     return found

@@ -32,7 +32,7 @@ def with_info_caches(pool: ConnectionPool, snapshots: Mapping[str, Snapshot]) ->
     found = dict(snapshots)
     if not lost:
         return found
-    for sentinel, answer in pool.gather(lost, lambda it: _ask(pool.sentinel(it), lost[it])).items():
+    for sentinel, answer in pool.gather(lost, lambda address: _ask(pool.sentinel(address), lost[address])).items():
         for name in lost[sentinel]:
             said = answer if isinstance(answer, ServerError) else answer[name]
             found[name] = replace(found[name], info_cache=_with_answer(found[name].info_cache, sentinel, said))

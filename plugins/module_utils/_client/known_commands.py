@@ -68,5 +68,5 @@ def missing_on_replicas(
         rows = of_master.clients.rows if of_master.clients else ()
         last = {row.command.partition("|")[0] for row in rows if row.is_waiting or row.idle_s <= ACTIVE_S}
         is_called = {name: now[name] > before[name] or name in last for name in missing}
-        return {address: {name: is_called[name] for name in them & missing} for address, them in lacking.items()}
+        return {address: {name: is_called[name] for name in lacked & missing} for address, lacked in lacking.items()}
     return {}

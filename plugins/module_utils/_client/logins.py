@@ -88,7 +88,9 @@ def try_logins(
 
 def with_login_errors(pool: ConnectionPool, master: Address | None, samples: Mapping[str, Any]) -> dict[str, Any]:
     """Add to a poll's samples the login error of each replica in ``UNLINKED_VARIABLE`` that still has no link."""
-    unlinked = [parse_address(it) for it in os.environ.get(UNLINKED_VARIABLE, "").split() if samples.get(it) == ""]
+    unlinked = [
+        parse_address(server) for server in os.environ.get(UNLINKED_VARIABLE, "").split() if samples.get(server) == ""
+    ]
     errors = try_logins(pool, unlinked, [master] if master else [])
     return {**samples, **{str(node): error for (node, _master), error in errors.items() if error}}
 
@@ -138,7 +140,9 @@ def coordination_refused(
     refused = {}
     for user in sorted(clients.of_sentinels) if clients else ():
         answers = pool.gather(asked, partial(dry_run, pool, user=user, commands=COORDINATED_COMMANDS))
-        refused.update({(address, user): it for address, it in answers.items() if it and isinstance(it, tuple)})
+        refused.update(
+            {(address, user): answer for address, answer in answers.items() if answer and isinstance(answer, tuple)}
+        )
     return refused
 
 
@@ -155,7 +159,7 @@ def full_sync_refused(
         [address for address in leaders if any(snapshot.same(address, node.address) for node in dual)],
         lambda address: tuple(user for user in users if dry_run(pool, address, user, {"SYNC": ("SYNC",)})),
     )
-    return {address: it for address, it in answers.items() if it and isinstance(it, tuple)}
+    return {address: answer for address, answer in answers.items() if answer and isinstance(answer, tuple)}
 
 
 def dry_run(

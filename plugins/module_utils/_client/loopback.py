@@ -30,7 +30,8 @@ def locate_listed(pool: ConnectionPool, views: Sequence[SentinelView]) -> None:
     real = {row.run_id: row.address for _view, row in rows if row.run_id and not is_loopback(row.address.host)}
     real |= {view.run_id: view.address for view in views if view.run_id and not is_loopback(view.address.host)}
     for view, row in sorted(
-        doubtful, key=lambda it: (it[1] is it[0].master, bool(it[1].run_id), it[0].address in here)
+        doubtful,
+        key=lambda listing: (listing[1] is listing[0].master, bool(listing[1].run_id), listing[0].address in here),
     ):
         found = row.address if view.address in here else real.get(row.run_id)
         pool.loopbacks[row.address] = found or Address(pool.resolve(view.address.host), row.address.port)
@@ -47,7 +48,10 @@ def unlocated_peers(pool: ConnectionPool, views: Sequence[SentinelView]) -> list
         for view in views
         for peer in view.peers
         if peer.run_id not in known and pool.loopbacks.get(peer.address, peer.address) != peer.address
-        if any(pool.endpoint(peer.address) == pool.endpoint(it.address) and it.address != peer.address for it in views)
+        if any(
+            pool.endpoint(peer.address) == pool.endpoint(other.address) and other.address != peer.address
+            for other in views
+        )
     }
     why = "its peers know it only by this loopback address; give it a sentinel announce-ip"
     return [SentinelView(address, why, "unreachable") for address in sorted(addresses)]
@@ -65,8 +69,15 @@ def real_addresses_first(pool: ConnectionPool, addresses: Sequence[Address]) -> 
 
     A deployment that lives wholly on loopback keeps its addresses.
     """
-    real = [it for it in addresses if not is_loopback(it.host)]
-    return [*real, *(pool.loopbacks.get(it, it) if real else it for it in addresses if is_loopback(it.host))]
+    real = [address for address in addresses if not is_loopback(address.host)]
+    return [
+        *real,
+        *(
+            pool.loopbacks.get(address, address) if real else address
+            for address in addresses
+            if is_loopback(address.host)
+        ),
+    ]
 
 
 def _may_be_elsewhere(pool: ConnectionPool, address: Address) -> bool:

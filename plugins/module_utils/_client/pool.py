@@ -239,11 +239,13 @@ class ConnectionPool:
         This takes one round trip and no thread. Only servers without an open connection are queried in threads, because
         connecting blocks.
         """
-        sent = {key: _attempt(Message.send, it) for key, it in messages.items() if it.client.is_connected}
+        sent = {
+            key: _attempt(Message.send, message) for key, message in messages.items() if message.client.is_connected
+        }
         others = [key for key in messages if key not in sent]
         answers = self.gather(others, lambda key: messages[key].answer(messages[key].send()))
-        answers.update({key: it for key, it in sent.items() if isinstance(it, ServerError)})
-        waiting = {key: it for key, it in sent.items() if callable(it)}
+        answers.update({key: outcome for key, outcome in sent.items() if isinstance(outcome, ServerError)})
+        waiting = {key: outcome for key, outcome in sent.items() if callable(outcome)}
         answers.update(self._read_each(waiting, lambda key: messages[key].answer(waiting[key])))
         return {key: answers[key] for key in messages}
 

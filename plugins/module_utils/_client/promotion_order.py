@@ -75,7 +75,7 @@ class PromotionOrder:
                 raise
             # A permission may have been withdrawn since the run began. That must not leave the deployment without a
             # master.
-            return replace(self, with_it=(), afterwards=self.afterwards | {it.id for it in self.with_it}).send(
+            return replace(self, with_it=(), afterwards=self.afterwards | {row.id for row in self.with_it}).send(
                 timeout_s
             )
         return self
@@ -125,4 +125,6 @@ def prepare_promotion(
     # Above its maxmemory, a node refuses every transaction.
     is_late = is_late or not may(node, CLOSING_COMMANDS)
     with_it = () if is_late else tuple(closed_with_promotion(applications, batch_size(cost)))
-    return PromotionOrder(client, with_it, frozenset(row.id for row in applications) - {it.id for it in with_it}, cost)
+    return PromotionOrder(
+        client, with_it, frozenset(row.id for row in applications) - {row.id for row in with_it}, cost
+    )

@@ -118,13 +118,15 @@ def renew(pool: ConnectionPool, claim: Claim, should_stop: Callable[[], bool]) -
 def runs_on(pool: ConnectionPool, nodes: Sequence[Address]) -> dict[str, tuple[Address, ClientRow]]:
     """Return each run that holds the lock on any of these nodes, with one such node and its connection there."""
     listings = pool.gather(nodes, lambda node: pool.node(node).query("CLIENT", "LIST", timeout_s=_ANSWER_S))
-    rows = {node: parse_client_list(it) for node, it in listings.items() if isinstance(it, str)}
+    rows = {node: parse_client_list(listing) for node, listing in listings.items() if isinstance(listing, str)}
     return {run: (node, row) for node in reversed(rows) for run, row in holders(rows[node]).items()}
 
 
 def _names(claim: Claim, groups: Sequence[Sequence[str]]) -> dict[Address, str]:
     return {
-        parse_address(node): lock_name(claim.run, claim.turn, (it for it in nodes if it in claim.maintained))
+        parse_address(node): lock_name(
+            claim.run, claim.turn, (member for member in nodes if member in claim.maintained)
+        )
         for nodes in groups
         for node in nodes
     }
@@ -144,7 +146,7 @@ def _beat(pool: ConnectionPool, names: Mapping[Address, str]) -> list[str]:
     named = pool.gather(
         names, lambda node: pool.lock(node).query("CLIENT", "SETNAME", names[node], timeout_s=_ANSWER_S)
     )
-    return [str(it) for it in named.values() if isinstance(it, ServerError)]
+    return [str(answer) for answer in named.values() if isinstance(answer, ServerError)]
 
 
 def _keep_beating(pool: ConnectionPool, names: Mapping[Address, str], goes_on: Callable[[], bool]) -> None:

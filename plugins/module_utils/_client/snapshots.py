@@ -329,7 +329,7 @@ def _by_announced_name(
     the host name, so that the name does not count as another, unreachable node.
     """
     listed = set(map(pool.endpoint, _named_addresses(views)))
-    names = {it for it, node in answered.items() if is_name(it) and not node.reachable} - listed
+    names = {address for address, node in answered.items() if is_name(address) and not node.reachable} - listed
     if not names:
         return {}
     replids = {node.replication.replid for node in answered.values() if node.replication and node.is_master}
@@ -361,7 +361,7 @@ def _ask_new_nodes(
         require_few_servers(name, replicas=len(set(of_master)) - 1)
     addresses = [address for of_master in members.values() for address in of_master]
     # In parallel, because a name server may be slow. The pool remembers the results.
-    pool.gather({it.host for it in map(pool.options.reachable, addresses) if is_name(it)}, pool.resolve)
+    pool.gather({address.host for address in map(pool.options.reachable, addresses) if is_name(address)}, pool.resolve)
     new = [address for address in _unique_by_endpoint(pool, addresses) if pool.endpoint(address) not in asked]
     asked.update({pool.endpoint(node.address): node for node in _ask_nodes(pool, new, ask, keep_open)})
 
@@ -416,7 +416,9 @@ def _with_missing_commands(
     """Return the replicas that lack commands which their masters have run, with those commands in their profiles."""
     # Two names may monitor the same nodes, and a client must stay in one thread.
     left = dict(known)
-    groups = [[left.pop(it.address) for it in own_nodes(snapshot) if it.address in left] for snapshot in snapshots]
+    groups = [
+        [left.pop(node.address) for node in own_nodes(snapshot) if node.address in left] for snapshot in snapshots
+    ]
 
     def compare(index: int) -> dict[Address, NodeView]:
         nodes = {node.address: (node, node.profile) for node in groups[index] if node.profile}
@@ -433,7 +435,9 @@ def _with_missing_commands(
         return found
 
     answers = pool.gather(range(len(groups)), compare).values()
-    return {address: node for it in answers if not isinstance(it, ServerError) for address, node in it.items()}
+    return {
+        address: node for answer in answers if not isinstance(answer, ServerError) for address, node in answer.items()
+    }
 
 
 def with_hellos(pool: ConnectionPool, snapshot: Snapshot) -> Snapshot:
@@ -498,16 +502,23 @@ def snapshot_of(
     }
     # A name with several IP addresses means the one that has a node.
     of_nodes = {pool.endpoint(node.address) for node in answered}
-    endpoints = {address: next(filter(of_nodes.__contains__, them), them[0]) for address, them in resolved.items()}
+    endpoints = {
+        address: next(filter(of_nodes.__contains__, resolved_to), resolved_to[0])
+        for address, resolved_to in resolved.items()
+    }
     snapshot = Snapshot(
         master_name=master_name,
         sentinels=sentinels,
         nodes=tuple(sorted(nodes, key=lambda node: node.address)),
         identities={address: merged.get(endpoint, endpoint) for address, endpoint in endpoints.items()},
         hosts=hosts,
-        ip_addresses={address: tuple(it.host for it in them) for address, them in resolved.items() if len(them) > 1},
+        ip_addresses={
+            address: tuple(endpoint.host for endpoint in resolved_to)
+            for address, resolved_to in resolved.items()
+            if len(resolved_to) > 1
+        },
         connection=pool.options.as_options(),
-        remote_loopbacks=frozenset(it for it in endpoints if pool.loopbacks.get(it, it) != it),
+        remote_loopbacks=frozenset(address for address in endpoints if pool.loopbacks.get(address, address) != address),
     )
     return with_upstreams(snapshot)
 

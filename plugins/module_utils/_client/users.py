@@ -58,7 +58,7 @@ def _in_batches(client: Client, names: list[Any], node: NodeView) -> list[str] |
     for start in range(0, len(names), USERS_AT_ONCE):
         batch = names[start : start + USERS_AT_ONCE]
         replies = client.query_many([("ACL", "GETUSER", name) for name in batch], keep_errors=True)
-        if not all(isinstance(it, list) for it in replies):
+        if not all(isinstance(reply, list) for reply in replies):
             return None
         lines += [as_acl_line(name, reply, node.compatible_version) for name, reply in zip(batch, replies)]
     return lines

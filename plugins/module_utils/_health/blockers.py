@@ -46,12 +46,12 @@ def list_promotion_blockers(context: CheckContext) -> list[dict[str, str]]:
         rows += [
             {
                 "address": str(address),
-                "error": it.name,
-                "detail": it.detail,
-                "remedy": it.remedy,
-                "waived_by": it.waived_by,
+                "error": check.name,
+                "detail": check.detail,
+                "remedy": check.remedy,
+                "waived_by": check.waived_by,
             }
-            for it in checks
+            for check in checks
         ]
     return rows
 
@@ -93,7 +93,11 @@ def list_skipped_writes(context: CheckContext) -> list[dict[str, str]]:
 def list_failback_waivers(context: CheckContext) -> list[str]:
     """Return the waivers for a failback to the present master, whichever replica takes over from it."""
     snapshot = context.snapshot
-    heirs = (it.address for it in assess_replicas(snapshot, context.thresholds.max_lag_bytes) if it.priority != 0)
+    heirs = (
+        replica.address
+        for replica in assess_replicas(snapshot, context.thresholds.max_lag_bytes)
+        if replica.priority != 0
+    )
     return sorted(
         {name for heir in heirs for name in foresee_failback(snapshot, snapshot.master_address, heir).waivers}
     )

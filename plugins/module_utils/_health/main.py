@@ -47,7 +47,7 @@ def examine(context: CheckContext, phase: str) -> list[Check]:
     plan, first = None if phase == AFTER else planned(context), next(iter(critical(checks)), None)
     if first is None or not (isinstance(plan, RefusedError) and GO_UNCHECKED in plan.remedy):
         return checks
-    return [replace(it, remedy=Remedy(it.remedy, GO_UNCHECKED)) if it is first else it for it in checks]
+    return [replace(check, remedy=Remedy(check.remedy, GO_UNCHECKED)) if check is first else check for check in checks]
 
 
 def findings(context: CheckContext, phase: str) -> list[Check]:
@@ -62,7 +62,10 @@ def findings(context: CheckContext, phase: str) -> list[Check]:
         found += [replace(check, name=spec.name) for check in function(context)]
     if not any(node.reachable for node in context.snapshot.nodes):
         why = not_known("no node could be queried").detail
-        found = [replace(it, detail=why) if it.status == OK and it.name not in _NEED_NO_NODE else it for it in found]
+        found = [
+            replace(check, detail=why) if check.status == OK and check.name not in _NEED_NO_NODE else check
+            for check in found
+        ]
     return found if phase == AFTER else [_downgrade_if_harmless(check, context) for check in found]
 
 
@@ -102,7 +105,7 @@ def after_probes(plan: Plan | RefusedError, context: CheckContext) -> Plan | Ref
     if not isinstance(plan, Plan) or plan.action != Action.MOVE or plan.strategy == Strategy.PLAIN:
         return plan
     followers, target = (plan.old_master, *plan.other_candidates), plan.replica_to_promote
-    logins = {(it, target): context.probes.logins.get((it, target)) for it in followers}
+    logins = {(follower, target): context.probes.logins.get((follower, target)) for follower in followers}
     failed = failed_logins(context.snapshot, logins) or [
         sentinel_user_check(address, user, commands, FOR_COORDINATED)
         for (address, user), commands in context.probes.coordination_refused.items()

@@ -177,7 +177,7 @@ def _client_rows(pool: ConnectionPool, address: Address) -> tuple[ClientRow, ...
 def count_refusals(pool: ConnectionPool, nodes: Iterable[Address]) -> dict[Address, Refusals]:
     """Return the current counts of rejected commands of each node that answers."""
     answers = pool.gather(nodes, lambda address: parse_refusals(parse_info(pool.node(address).query("INFO"))))
-    return {address: it for address, it in answers.items() if isinstance(it, Refusals)}
+    return {address: answer for address, answer in answers.items() if isinstance(answer, Refusals)}
 
 
 def _detect_write_pause(pool: ConnectionPool, node: NodeView, rows: tuple[ClientRow, ...] | None) -> str | None:

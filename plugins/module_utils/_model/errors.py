@@ -68,7 +68,10 @@ class UnknownOutcomeError(FailoverError):
     outcome = "unknown"
 
 
-_CLASSES = {it.outcome: it for it in (RefusedError, AbortedError, IncompleteError, UnknownOutcomeError)}
+_CLASSES = {
+    error_class.outcome: error_class
+    for error_class in (RefusedError, AbortedError, IncompleteError, UnknownOutcomeError)
+}
 
 
 def failure(

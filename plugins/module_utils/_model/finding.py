@@ -107,7 +107,7 @@ def refuse(checks: Sequence[Check], consequences: Sequence[Check] = ()) -> Refus
     ``seen.reasons``, but not in the message.
     """
     given = dict.fromkeys(check.remedy for check in checks)
-    remedies = [it for it in given if not any(it in other and it != other for other in given)]
+    remedies = [remedy for remedy in given if not any(remedy in other and remedy != other for other in given)]
     return RefusedError(
         checks[0].name,
         joined_by_fault(check.detail for check in checks),

@@ -127,7 +127,7 @@ def _members_and_replids(snapshot: Snapshot) -> tuple[set[Address], set[str], se
     # Right after a failover some followers still have the old replid.
     named = {identity for identity in members if identity in roots} or members.keys()
     live = {members[identity].replid for identity in named}
-    past = {replid for it in members.values() for replid in (it.replid, it.replid2)}
+    past = {replid for replication in members.values() for replid in (replication.replid, replication.replid2)}
     return ours, live, past - live - {NO_REPLID, ""}
 
 
@@ -151,18 +151,20 @@ def _detached_members(snapshot: Snapshot, roots: set[Address]) -> set[Address]:
     """
     links = {snapshot.identity(node.address): node.replication for node in snapshot.nodes if node.replication}
     family = [
-        it for node, it in links.items() if node in roots or (it.master and snapshot.identity(it.master) in roots)
+        link
+        for node, link in links.items()
+        if node in roots or (link.master and snapshot.identity(link.master) in roots)
     ]
-    history = {replid for it in family for replid in (it.replid, it.replid2)} - {NO_REPLID, ""}
+    history = {replid for link in family for replid in (link.replid, link.replid2)} - {NO_REPLID, ""}
     return {
         snapshot.identity(node.address)
         for node in snapshot.nodes
-        if (it := node.replication) is not None
-        if is_own_replica(snapshot, node.address, it.master)
+        if (replication := node.replication) is not None
+        if is_own_replica(snapshot, node.address, replication.master)
         or (
-            it.is_master
-            and it.replid2 in history
-            and all(snapshot.node(one.address) for one in it.attached if one.address.port)
+            replication.is_master
+            and replication.replid2 in history
+            and all(snapshot.node(line.address) for line in replication.attached if line.address.port)
         )
     }
 
@@ -295,7 +297,7 @@ def unlisted_replicas(snapshot: Snapshot) -> tuple[NodeView, ...]:
     listed = {snapshot.identity(entry.address) for entry in rows}
     ids = {entry.run_id for entry in rows if entry.run_id}
     # A program that only reads the stream of changes attaches with port 0.
-    shown = {snapshot.identity(it.address) for it in master.replication.attached if it.address.port}
+    shown = {snapshot.identity(line.address) for line in master.replication.attached if line.address.port}
     only_shown, only_listed = shown - listed, listed - shown
     found = tuple(
         node for node in snapshot.nodes if snapshot.identity(node.address) in only_shown and node.run_id not in ids

@@ -58,7 +58,7 @@ FULL_DISK_REMEDY = (
 
 def unwritable_remedy(said: str) -> str:
     """Return the remedy for a refused ``CONFIG REWRITE``, from a text that quotes the nodes' replies."""
-    is_full = any(it in said.lower() for it in ("no space left on device", "quota exceeded"))
+    is_full = any(phrase in said.lower() for phrase in ("no space left on device", "quota exceeded"))
     return FULL_DISK_REMEDY if is_full else UNWRITABLE_REMEDY
 
 
@@ -126,7 +126,7 @@ def warning(text: str, remedy: str = "") -> str:
 def warnings_of(result: Mapping[str, Any]) -> list[str]:
     """Return the warnings in a result's ``notes``, including the per-master notes of the module ``drain``."""
     masters = result.get("masters")
-    notes = [note for it in (result, *(masters if isinstance(masters, list) else ())) for note in _notes(it)]
+    notes = [note for outcome in (result, *(masters if isinstance(masters, list) else ())) for note in _notes(outcome)]
     return list(dict.fromkeys(note.removeprefix(_WARNING) for note in notes if note.startswith(_WARNING)))
 
 

@@ -136,16 +136,18 @@ def as_acl_line(name: str, reply: Sequence[Any], version: tuple[int, int, int]) 
         fields = dict(zip(pairs[::2], pairs[1::2]))
         # Before Redis 7.0, the patterns are a list, and lack their sign.
         keys, channels = (
-            it.split() if isinstance(it, str) else [sign + pattern for pattern in it]
-            for sign, it in (("~", fields["keys"]), ("&", fields.get("channels", ())))
+            patterns.split() if isinstance(patterns, str) else [sign + pattern for pattern in patterns]
+            for sign, patterns in (("~", fields["keys"]), ("&", fields.get("channels", ())))
         )
         reset = ["resetchannels"] if version >= (6, 2, 2) and channels != ["&*"] else []
         return [*keys, *reset, *channels, fields["commands"]]
 
     user = dict(zip(reply[::2], reply[1::2]))
-    flags = [it for it in user["flags"] if it not in ("allkeys", "allchannels", "allcommands")]
-    selectors = [f"({' '.join(permissions(it))})" for it in user.get("selectors", ())]
-    return " ".join(["user", name, *flags, *(f"#{it}" for it in user["passwords"]), *permissions(reply), *selectors])
+    flags = [flag for flag in user["flags"] if flag not in ("allkeys", "allchannels", "allcommands")]
+    selectors = [f"({' '.join(permissions(selector))})" for selector in user.get("selectors", ())]
+    return " ".join(
+        ["user", name, *flags, *(f"#{digest}" for digest in user["passwords"]), *permissions(reply), *selectors]
+    )
 
 
 def _user(rules: list[str], fingerprint: Fingerprint) -> User:

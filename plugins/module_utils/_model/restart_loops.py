@@ -26,7 +26,7 @@ class RestartLoops:
 
     def note(self, run_ids: Mapping[str, str]) -> None:
         """Record one poll. The run id of a node that does not answer is empty."""
-        self._run_ids = {node: {*self._run_ids.get(node, ()), it} - {""} for node, it in run_ids.items()}
+        self._run_ids = {node: {*self._run_ids.get(node, ()), run_id} - {""} for node, run_id in run_ids.items()}
 
     @property
     def advice(self) -> list[str]:

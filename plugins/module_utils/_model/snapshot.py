@@ -322,7 +322,7 @@ class Snapshot:
         """
         if not is_loopback(address.host):
             return address
-        return next((it for it in self._real_addresses if self.same(it, address)), address)
+        return next((real for real in self._real_addresses if self.same(real, address)), address)
 
     def for_other_hosts(self, address: Address) -> Address:
         """Return ``address_to_send`` for a remedy, or a placeholder for a loopback address that may not work elsewhere.
@@ -331,17 +331,21 @@ class Snapshot:
         """
         sent = self.address_to_send(address)
         peers = (row.address for view in self.monitoring_sentinels for row in view.peers)
-        is_doubtful = is_loopback(sent.host) and not all(is_loopback(it.host) for it in (*self._real_addresses, *peers))
+        is_doubtful = is_loopback(sent.host) and not all(
+            is_loopback(server.host) for server in (*self._real_addresses, *peers)
+        )
         return Address("NON_LOOPBACK_ADDRESS", sent.port) if is_doubtful else sent
 
     @cached_property
     def _real_addresses(self) -> list[Address]:
         """Return the nodes' addresses that are not loopback, the Sentinels' first. Empty if they list only loopback."""
         listed = [address for view in self.monitoring_sentinels for address in view.listed_nodes]
-        if all(is_loopback(it.host) for it in listed):
+        if all(is_loopback(address.host) for address in listed):
             return []
         listed += [node.role.master for node in self.nodes if node.role and node.role.master]
-        return [it for it in (*listed, *(node.address for node in self.nodes)) if not is_loopback(it.host)]
+        return [
+            address for address in (*listed, *(node.address for node in self.nodes)) if not is_loopback(address.host)
+        ]
 
     @cached_property
     def _aliases(self) -> dict[Address, list[Address]]:

@@ -99,7 +99,7 @@ def _find_by_announced_names(snapshot: Snapshot) -> dict[Address, Address]:
     unmatched = _unmatched(snapshot)
     if not unmatched:
         return {}
-    named = [it for name, lines in _replica_lines(snapshot).items() if is_name(name) for it in lines]
+    named = [listing for name, lines in _replica_lines(snapshot).items() if is_name(name) for listing in lines]
     named = [(node, line) for node, line in named if not snapshot.rows(line.address)]
     found = {}
     for replica, _master in unmatched:
@@ -136,7 +136,7 @@ def _find_by_sentinels(snapshot: Snapshot) -> dict[Address, Address]:
         replicas = unlinked
     known = [node for node in snapshot.nodes if snapshot.same(_configured_master(snapshot, node), master.address)]
     known += [] if master.was_never_followed else [master]
-    replicas = [node for node in replicas if not known or any(_have_one_history([node, it]) for it in known)]
+    replicas = [node for node in replicas if not known or any(_have_one_history([node, member]) for member in known)]
     # Replicas that restarted from append-only files share no history, but still use the same name.
     if _have_one_history(replicas) or len({_configured_master(snapshot, node) for node in replicas}) == 1:
         return {node.address: master.address for node in replicas}

@@ -46,7 +46,7 @@ def joined_by_fault(texts: Iterable[str]) -> str:
     for text in dict.fromkeys(texts):
         found = re.fullmatch(rf"({NODE} |{SENTINEL} |)(\S+:\d+): (.+)", text)
         servers.setdefault((found[1], found[3]) if found else ("", text), []).extend([found[2]] if found else [])
-    return "; ".join(_about(noun, them, fault) for (noun, fault), them in servers.items())
+    return "; ".join(_about(noun, addresses, fault) for (noun, fault), addresses in servers.items())
 
 
 def _about(noun: str, servers: Sequence[str], fault: str) -> str:

@@ -245,7 +245,11 @@ def is_outside_network(snapshot: Snapshot) -> bool:
 def outside_network_check(snapshot: Snapshot) -> Check:
     """Report all servers that only this host cannot reach, with an ``address_map`` for the user to complete."""
     nodes = [node for node in snapshot.nodes if node.error_code == "unreachable" and heard_by(snapshot, node.address)]
-    peers = (snapshot.listed(it) for it in snapshot.sentinels if it.error_code == "unreachable" and not it.replaced)
+    peers = (
+        snapshot.listed(sentinel)
+        for sentinel in snapshot.sentinels
+        if sentinel.error_code == "unreachable" and not sentinel.replaced
+    )
     keys = [*(str(node.address) for node in nodes), *map(str, filter(None, peers))]
     given = snapshot.connection.get("address_map", "").split(",")
     kept = [entry for entry in given if entry and entry.partition("=")[0] not in keys]

@@ -68,7 +68,11 @@ class DeploymentState:
 @once_per_snapshot
 def deployment_state(snapshot: Snapshot) -> DeploymentState:
     """Return the state of the deployment in a snapshot."""
-    named = {snapshot.identity(it.current): it.current for it in snapshot.monitoring_sentinels if it.current}
+    named = {
+        snapshot.identity(sentinel.current): sentinel.current
+        for sentinel in snapshot.monitoring_sentinels
+        if sentinel.current
+    }
     reported, masters = tuple(map(snapshot.address_to_send, named.values())), _masters(snapshot)
     situation, headline = _in_failover(snapshot) or _situation(snapshot, masters, reported)
     return DeploymentState(situation, headline, masters, reported)
@@ -111,7 +115,7 @@ def _situation(
     if not reported:
         return Situation.UNKNOWN, f"No Sentinel that answers knows a master named {snapshot.master_name!r}"
     states = [node_state(snapshot, address) for address in reported]
-    unseen = [it.address for it in states if it.condition in (Condition.UNREACHABLE, Condition.NO_ACCESS)]
+    unseen = [state.address for state in states if state.condition in (Condition.UNREACHABLE, Condition.NO_ACCESS)]
     if len(masters) > 1:
         return (
             Situation.TWO_MASTERS,
@@ -123,11 +127,11 @@ def _situation(
             return Situation.REFUSING_WRITES, f"The master {masters[0]} refuses writes: {why}"
         return Situation.WORKING, f"{masters[0]} is the master"
     if unseen:
-        cause = next(it.cause for it in states if it.address == unseen[0])
+        cause = next(state.cause for state in states if state.address == unseen[0])
         also = f". {masters[0]} is a master, too" if masters else ""
         return Situation.MASTER_UNREACHABLE, f"The master {unseen[0]} {cause}{also}"
     if masters:
-        others = joined(it for it in reported if not snapshot.same(it, masters[0]))
+        others = joined(address for address in reported if not snapshot.same(address, masters[0]))
         who = "the" if len(reported) == 1 else "some"
         return Situation.SENTINELS_WRONG, f"{masters[0]} is a master, but {who} Sentinels report {others}"
     return _without_master(snapshot, states[0].address)

@@ -119,7 +119,10 @@ class Eligibility:
             return held
         # A replica that cannot save answers PING with an error. That Sentinel sees it down is only a symptom.
         refuses = any(code == REFUSES_WRITES for code, _text in self.own_reasons)
-        return tuple(it for it in self.sentinel_reasons if not (refuses and it[0] == "target_down")) + self.own_reasons
+        return (
+            tuple(reason for reason in self.sentinel_reasons if not (refuses and reason[0] == "target_down"))
+            + self.own_reasons
+        )
 
     @property
     def why_not(self) -> str:
@@ -135,7 +138,9 @@ def reason_remedy(snapshot: Snapshot, address: Address, code: str, max_lag_bytes
     state = node_state(snapshot, address, max_lag_bytes)
     if code == "target_down" and (remedy := protected_mode_remedy(snapshot, address)):
         return remedy
-    is_busy = code == "target_down" and any(it.error_kind == ErrorKind.BUSY for it in [snapshot.node(address)] if it)
+    is_busy = code == "target_down" and any(
+        node.error_kind == ErrorKind.BUSY for node in [snapshot.node(address)] if node
+    )
     return (node_remedy(snapshot, state) if is_busy or _SHOWN_AS.get(state.condition) == code else "") or ERRORS[
         code
     ].remedy
@@ -157,7 +162,7 @@ def assess_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Eligibility]
         _assess(snapshot, address, max_lag_bytes) for identity, address in known.items() if identity not in foreign
     ]
     hidden = [_assess_hidden(snapshot, node, max_lag_bytes) for node in unlisted_replicas(snapshot)]
-    return sorted([*listed, *hidden], key=lambda it: (it.priority, it.run_id.lower()))
+    return sorted([*listed, *hidden], key=lambda replica: (replica.priority, replica.run_id.lower()))
 
 
 def assess_for_switchover(snapshot: Snapshot, max_lag_bytes: int) -> list[Eligibility]:
@@ -169,17 +174,21 @@ def assess_for_switchover(snapshot: Snapshot, max_lag_bytes: int) -> list[Eligib
     clients = master.profile.clients if master and master.profile and not snapshot.master_is_down else None
     reason = (IN_MAINTENANCE, "a rolling maintenance is working on its host")
     return [
-        replace(it, own_reasons=(reason, *it.own_reasons))
-        if clients and is_among(snapshot, it.address, clients.maintained)
-        else it
-        for it in assess_replicas(snapshot, max_lag_bytes)
+        replace(replica, own_reasons=(reason, *replica.own_reasons))
+        if clients and is_among(snapshot, replica.address, clients.maintained)
+        else replica
+        for replica in assess_replicas(snapshot, max_lag_bytes)
     ]
 
 
 def is_among(snapshot: Snapshot, address: Address, nodes: Collection[str]) -> bool:
     """Return whether ``nodes`` has this node by any address that the deployment knows it by."""
-    known = (address, *(it.address for it in snapshot.nodes), *(row.address for _view, row in snapshot.rows(address)))
-    return any(str(it) in nodes and snapshot.same(it, address) for it in known)
+    known = (
+        address,
+        *(node.address for node in snapshot.nodes),
+        *(row.address for _view, row in snapshot.rows(address)),
+    )
+    return any(str(alias) in nodes and snapshot.same(alias, address) for alias in known)
 
 
 def _assess_hidden(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> Eligibility:
@@ -295,8 +304,10 @@ def _maxmemory(node: NodeView) -> int:
 
 def own_memory_bytes(node: NodeView) -> int:
     """Return the memory that counts against a node's ``maxmemory``, without the buffers of its present clients."""
-    used, *others = (node.info.get(it, "") for it in ("used_memory", "mem_not_counted_for_evict", "mem_clients_normal"))
-    return int(used) - sum(int(it) for it in others if it.isdecimal()) if used.isdecimal() else 0
+    used, *others = (
+        node.info.get(field, "") for field in ("used_memory", "mem_not_counted_for_evict", "mem_clients_normal")
+    )
+    return int(used) - sum(int(size) for size in others if size.isdecimal()) if used.isdecimal() else 0
 
 
 def outgrows_its_limit(replica: NodeView, master: NodeView) -> bool:
@@ -348,7 +359,7 @@ def _refusal_reasons(node: NodeView, master: NodeView | None) -> list[tuple[str,
 
 def evicts_less(node: NodeView, master: NodeView) -> bool:
     """Return whether the replica ``node`` has ``maxmemory-policy noeviction``, while ``master`` evicts keys."""
-    ours, masters = (it.info.get("maxmemory_policy", NO_EVICTION) for it in (node, master))
+    ours, masters = (server.info.get("maxmemory_policy", NO_EVICTION) for server in (node, master))
     return ours == NO_EVICTION != masters
 
 

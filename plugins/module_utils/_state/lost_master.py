@@ -103,7 +103,9 @@ def missing_bytes(snapshot: Snapshot, master: Address, node: NodeView) -> int:
     own = replication_of(node)
     reached = {own.replid2: own.began_at_offset, own.replid: own.offset}
     positions = (info.position for info in snapshot.cached_infos(master))
-    return max([0, *(it.offset - reached[it.replid] for it in positions if it.replid in reached)])
+    return max(
+        [0, *(position.offset - reached[position.replid] for position in positions if position.replid in reached)]
+    )
 
 
 def why_behind(snapshot: Snapshot, master: Address, nodes: Sequence[NodeView]) -> str:
@@ -160,7 +162,7 @@ def why_replicas_may_be_older(snapshot: Snapshot, request: Request) -> str:
     if not candidates:
         return ""
     addresses = [node.address for node in candidates]
-    others = [it.address for it in own_nodes(snapshot) if it not in candidates]
+    others = [node.address for node in own_nodes(snapshot) if node not in candidates]
     if all(map(is_unlinked_since_start, candidates)):
         who = with_verb(addresses, "has", "have")
         return f"{who} had no link to the master since starting, so newer data may be on {joined(others)}"

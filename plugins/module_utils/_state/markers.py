@@ -85,7 +85,11 @@ def is_cordoned(snapshot: Snapshot, address: Address) -> bool | None:
 def overridden_nodes(snapshot: Snapshot) -> dict[Address, int]:
     """Return the original ``replica-priority`` of each node on which an interrupted run left it raised."""
     priorities = ((node.address, own_priority(node)) for node in own_nodes(snapshot) if not is_held(node))
-    return {address: without_override(it) for address, it in priorities if it and it != without_override(it)}
+    return {
+        address: without_override(priority)
+        for address, priority in priorities
+        if priority and priority != without_override(priority)
+    }
 
 
 def fenced_nodes(snapshot: Snapshot) -> dict[Address, tuple[int, int]]:

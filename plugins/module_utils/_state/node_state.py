@@ -151,7 +151,9 @@ def link_down_s(replica: NodeView) -> int:
 
 def is_above_maxmemory(node: NodeView) -> bool:
     """Return whether a node uses more than ``maxmemory``. A replica ignores that limit until it is promoted."""
-    limit, used, exempt = (_number(node, it) or 0 for it in ("maxmemory", "used_memory", "mem_not_counted_for_evict"))
+    limit, used, exempt = (
+        _number(node, field) or 0 for field in ("maxmemory", "used_memory", "mem_not_counted_for_evict")
+    )
     return 0 < limit < used - exempt
 
 
@@ -276,7 +278,7 @@ def _hears_its_master(node: NodeView, sentinels_silence_ms: int | None) -> bool:
 def _attached(snapshot: Snapshot, master: NodeView | None, address: Address) -> AttachedReplica | None:
     """Return a replica's entry in the master's ``INFO replication``, or ``None`` unless it is listed as online."""
     lines = master.replication.attached if master is not None and master.replication is not None else ()
-    return next((it for it in lines if it.state == "online" and snapshot.same(it.address, address)), None)
+    return next((line for line in lines if line.state == "online" and snapshot.same(line.address, address)), None)
 
 
 def _describe_last_contact(snapshot: Snapshot, node: NodeView, witness: Witness) -> str:
@@ -475,7 +477,7 @@ def _unlinked(snapshot: Snapshot, node: NodeView, replication: Replication, mast
 
 def _syncing(snapshot: Snapshot, node: NodeView, replication: Replication, master: NodeView | None) -> NodeState:
     lines = master.replication.attached if master is not None and master.replication is not None else ()
-    saving = any(it.state == "wait_bgsave" and snapshot.same(it.address, node.address) for it in lines)
+    saving = any(line.state == "wait_bgsave" and snapshot.same(line.address, node.address) for line in lines)
     keys = _saved_keys(master) if saving and master is not None else ""
     # In a diskless synchronization the master sends while it saves, and shows ``wait_bgsave`` until all is sent.
     if saving and master is not None and replication.sync_read_bytes <= 0:

@@ -128,7 +128,9 @@ def assess_outage(snapshot: Snapshot, survivors: Sequence[NodeView] | None = Non
         survivors = [node for node in own_nodes(snapshot) if node.reachable and not is_held_as_diverged(node)]
     successors = _successors(snapshot)
     known_successors = [
-        node for node in snapshot.nodes if node.reachable and any(snapshot.same(node.address, it) for it in successors)
+        node
+        for node in snapshot.nodes
+        if node.reachable and any(snapshot.same(node.address, successor) for successor in successors)
     ]
     why_stale = _why_stale(snapshot, master, survivors) if survivors else _why_no_survivor(snapshot)
     if snapshot.info_cache.is_unreadable and not why_stale:
@@ -139,7 +141,7 @@ def assess_outage(snapshot: Snapshot, survivors: Sequence[NodeView] | None = Non
         why_not_gone=_why_not_gone(snapshot, master, successors),
         why_stale=why_stale,
         missed_s=_least_missed_s(snapshot, master, survivors) if why_stale else 0,
-        missing_bytes=min((missing_bytes(snapshot, master.address, it) for it in survivors), default=0),
+        missing_bytes=min((missing_bytes(snapshot, master.address, survivor) for survivor in survivors), default=0),
         has_aof=had_append_only_file(snapshot, master.address),
         can_elect=can_elect_leader(snapshot),
         tilt=blocking_tilt(snapshot),
@@ -179,7 +181,9 @@ def _why_stale(snapshot: Snapshot, master: NodeView, nodes: Sequence[NodeView]) 
     if behind := why_behind(snapshot, master.address, nodes):
         seconds = min(missed_s(snapshot, master.address, node) for node in nodes)
         return behind + (f", and may lack its last {seconds} s of writes" if seconds else "")
-    return _why_in_doubt(snapshot, master, [it for it in nodes if not missing_bytes(snapshot, master.address, it)])
+    return _why_in_doubt(
+        snapshot, master, [node for node in nodes if not missing_bytes(snapshot, master.address, node)]
+    )
 
 
 def _why_in_doubt(snapshot: Snapshot, master: NodeView, nodes: Sequence[NodeView]) -> str:
@@ -201,8 +205,8 @@ def _why_in_doubt(snapshot: Snapshot, master: NodeView, nodes: Sequence[NodeView
 
 def _why_no_survivor(snapshot: Snapshot) -> str:
     """Name the replicas if all of them are dead. One that runs, or that Sentinel does not list, may be current."""
-    replicas = [it.address for it in assess_replicas(snapshot, DEFAULT_MAX_LAG_BYTES)]
-    are_dead = replicas and all(node_state(snapshot, it).condition == Condition.DEAD for it in replicas)
+    replicas = [replica.address for replica in assess_replicas(snapshot, DEFAULT_MAX_LAG_BYTES)]
+    are_dead = replicas and all(node_state(snapshot, replica).condition == Condition.DEAD for replica in replicas)
     return f"there is no answer from {joined(replicas)} either" if are_dead else ""
 
 
@@ -224,9 +228,9 @@ def _successors(snapshot: Snapshot) -> tuple[Address, ...]:
     """Return the replicas with the best priority that Sentinel could promote. It chooses among them by offset."""
     if not can_elect_leader(snapshot) or blocking_tilt(snapshot) or stuck_leader_in(snapshot):
         return ()
-    electable = [it for it in assess_replicas(snapshot, DEFAULT_MAX_LAG_BYTES) if it.electable]
-    best = min((it.current_priority for it in electable), default=None)
-    return tuple(it.address for it in electable if it.current_priority == best)
+    electable = [replica for replica in assess_replicas(snapshot, DEFAULT_MAX_LAG_BYTES) if replica.electable]
+    best = min((replica.current_priority for replica in electable), default=None)
+    return tuple(replica.address for replica in electable if replica.current_priority == best)
 
 
 def _why_not_replaced(snapshot: Snapshot, successors: Sequence[Address]) -> str:

@@ -100,7 +100,7 @@ def restart_age_s(snapshot: Snapshot, master: NodeView) -> int | None:
         for node in snapshot.nodes
         if node.replication and (node.uptime_s or 0) > age_s
         # ``recover`` points replicas at themselves to stop them from resyncing.
-        if any(snapshot.same(node.replication.master, it) for it in (master.address, node.address))
+        if any(snapshot.same(node.replication.master, address) for address in (master.address, node.address))
     ]
     # When a deployment is first started, its replicas may be older than its master, too.
     was_watched = any(

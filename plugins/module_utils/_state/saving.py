@@ -91,7 +91,7 @@ def how_to_rewrite(*nodes: NodeView | None) -> str:
     """Return ``CONFIG REWRITE`` for use within a sentence, with a caution if it would keep a node from starting."""
     if spoiling := [node.address for node in nodes if node and node.spoiled_by_rewrite]:
         return f"CONFIG REWRITE (on {joined(spoiling)}, edit the file instead, because a rewrite spoils a password)"
-    at_risk = [it.address for it in nodes if it and not lacks_config_file(it) and modules_from_arguments(it)]
+    at_risk = [node.address for node in nodes if node and not lacks_config_file(node) and modules_from_arguments(node)]
     if not at_risk:
         return "CONFIG REWRITE"
     return f"CONFIG REWRITE (after that, {joined(at_risk)} can start only without --loadmodule: see {LOADMODULE_PAGE})"

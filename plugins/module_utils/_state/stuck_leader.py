@@ -34,7 +34,7 @@ def stuck_leader(snapshot: Snapshot, replies: Mapping[Address, tuple[MasterEntry
     for leader, (entry, master) in replies.items():
         if entry.failover_state != "reconf_slaves":
             continue
-        others = {it: row for it, (row, _master) in replies.items() if snapshot.same(row.address, master)}
+        others = {sentinel: row for sentinel, (row, _master) in replies.items() if snapshot.same(row.address, master)}
         if _are_too_few(list(others.values())):
             return refusal(
                 "no_failover",

@@ -81,7 +81,10 @@ def examine_all(pool: ConnectionPool, thresholds: Thresholds) -> dict[str, Exami
     # All masters share one wait. In an outage there is none, because ``recover`` begins with the status.
     counted_until_s = Clock().now_s() + (0 if any(map(diagnose, snapshots.values())) else REFUSALS_COUNTED_S)
     return _for_each(
-        pool, snapshots, PROBED_COMMANDS, lambda own, it: _examine_snapshot(own, it, thresholds, counted_until_s)
+        pool,
+        snapshots,
+        PROBED_COMMANDS,
+        lambda own, snapshot: _examine_snapshot(own, snapshot, thresholds, counted_until_s),
     )
 
 
@@ -112,7 +115,7 @@ def check_many(
         except FailoverError as error:
             return {"msg": error.sentence}
         return {
-            "checks": [it.as_row() for it in checks],
+            "checks": [check.as_row() for check in checks],
             "promotion_blockers": list_promotion_blockers(context),
             "blocking_settings": list_blocking_settings(context),
             "without_config_set": list_nodes_without_config_set(context),
@@ -178,6 +181,8 @@ def _examine_snapshot(
         counted_until_s += clock.now_s() - began_s
     context = probed_context(pool, snapshot, clock, BEFORE, thresholds)
     checks = [check for check in examine(context, BEFORE) if check.name not in MAY_BE_DELIBERATE]
-    checks = [replace(it, status=WARNING) if it.name in _ONLY_WARN and it.status != OK else it for it in checks]
+    checks = [
+        replace(check, status=WARNING) if check.name in _ONLY_WARN and check.status != OK else check for check in checks
+    ]
     checks += _refused_writes(pool, context, counted_until_s)
     return Examined(context, with_restart(snapshot, with_outage(snapshot, checks)), planned(context))

@@ -54,7 +54,9 @@ class Examined(NamedTuple):
     @property
     def findings(self) -> list[Check]:
         """Return the checks that are not ok, the worst first."""
-        return sorted((it for it in self.checks if it.status != OK), key=lambda it: WORST_FIRST.index(it.status))
+        return sorted(
+            (check for check in self.checks if check.status != OK), key=lambda check: WORST_FIRST.index(check.status)
+        )
 
     @property
     def status(self) -> str:
@@ -100,14 +102,15 @@ def status_result(examined: Mapping[str, Examined], is_named: bool, fail_on: str
 
     ``is_named`` says that the user asked for one master by name. ``fail_on`` is the severity at which the task fails.
     """
-    unwell = [name for status in (CRITICAL, WARNING) for name, it in examined.items() if it.status == status]
+    unwell = [name for status in (CRITICAL, WARNING) for name, master in examined.items() if master.status == status]
     # A master that takes no writes comes before one that only could not be moved.
     unwell.sort(key=lambda name: (examined[name].status != CRITICAL, not diagnose(examined[name].situation.snapshot)))
     detailed = list(examined) if is_named else unwell[:MAX_DETAILED]
     masters = {
-        name: {**_row(it), "details": _details(it) if name in detailed else None} for name, it in examined.items()
+        name: {**_row(master), "details": _details(master) if name in detailed else None}
+        for name, master in examined.items()
     }
-    counts = Counter(it.status for it in examined.values())
+    counts = Counter(master.status for master in examined.values())
     by_status = ", ".join(f"{counts[status]} {status}" for status in WORST_FIRST if counts[status])
     headline = (
         f"{counted(len(examined), 'master')}: {by_status}" if examined else "The reachable Sentinels monitor no master"
@@ -118,7 +121,7 @@ def status_result(examined: Mapping[str, Examined], is_named: bool, fail_on: str
         worst = examined[unwell[0]].findings[0]
         headline = _with_the_worst(headline, unwell[0], masters[unwell[0]]["state"], worst)
     # Monitoring must not call Sentinels well that have lost their configuration.
-    status = next((it for it in WORST_FIRST if counts[it]), CRITICAL)
+    status = next((candidate for candidate in WORST_FIRST if counts[candidate]), CRITICAL)
     result = {"changed": False, "status": str(status), "masters": masters, "msg": f"{headline}."}
     if status not in FAILS[fail_on] or _has_only_advice(examined):
         return result
@@ -130,7 +133,7 @@ def status_result(examined: Mapping[str, Examined], is_named: bool, fail_on: str
 
 def _has_only_advice(examined: Mapping[str, Examined]) -> bool:
     """Return whether there are findings, and all come from advisory checks, which never fail the task."""
-    found = {check.name for it in examined.values() for check in it.findings}
+    found = {check.name for master in examined.values() for check in master.findings}
     return bool(found) and found <= {name for name, spec in CHECKS.items() if spec.is_advisory}
 
 
@@ -145,15 +148,15 @@ def _row(examined: Examined) -> dict[str, Any]:
     master = snapshot.master_address
     held = [node.address for node in snapshot.nodes if is_held(node) and not snapshot.same(node.address, master)]
     replicas = (*known_replicas(snapshot, [master] if master else []), *held)
-    states = [node_state(snapshot, it, examined.situation.thresholds.max_lag_bytes) for it in replicas]
+    states = [node_state(snapshot, replica, examined.situation.thresholds.max_lag_bytes) for replica in replicas]
     plan = after_probes(examined.plan, examined.situation)
     return {
         "status": str(examined.status),
         "state": state_result(snapshot),
         "master": str(master) if master else None,
         "replicas": len(replicas),
-        "replicas_in_sync": sum(it.in_sync for it in states),
-        "largest_lag_bytes": max((it.lag_bytes for it in states if it.lag_bytes is not None), default=None),
+        "replicas_in_sync": sum(state.in_sync for state in states),
+        "largest_lag_bytes": max((state.lag_bytes for state in states if state.lag_bytes is not None), default=None),
         "sentinels": len(snapshot.sentinels),
         "sentinels_agreeing": _count_agreeing_sentinels(snapshot),
         "would_promote": str(plan.new_master) if isinstance(plan, Plan) and plan.action == Action.MOVE else None,

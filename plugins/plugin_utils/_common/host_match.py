@@ -76,10 +76,12 @@ def resolved_hosts(
     """
     places = sorted({host_part(server) for server in servers} - LOOPBACK_HOSTS)
     own = {host: known[0].strip("[]").lower() for host, known in hosts.items() if known and places}
-    names = [it for it in dict.fromkeys([*places, *own.values()]) if not (is_address(it) or it in LOOPBACK_HOSTS)]
+    names = [
+        name for name in dict.fromkeys([*places, *own.values()]) if not (is_address(name) or name in LOOPBACK_HOSTS)
+    ]
     found = look_up(names) if names and own else {}
     ips = {name: {name, *found.get(name, ())} - LOOPBACK_HOSTS for name in (*places, *own.values())}
-    more = {host: [it for it in places if it != name and ips[it] & ips[name]] for host, name in own.items()}
+    more = {host: [place for place in places if place != name and ips[place] & ips[name]] for host, name in own.items()}
     return {host: (*hosts[host], *more[host]) for host in own if more[host]}
 
 

@@ -71,7 +71,7 @@ def is_waived(name: str, status: str, waivers: Collection[str]) -> bool:
 
 def effective_waivers(checks: Iterable[Result], waivers: Collection[str]) -> list[str]:
     """Return ``waivers``, with each that stands in for another check (``waived_by``) replaced by that check's name."""
-    covered = {it["waived_by"]: it["name"] for it in checks if it.get("waived_by")}
+    covered = {check["waived_by"]: check["name"] for check in checks if check.get("waived_by")}
     return list(dict.fromkeys(covered.get(name, name) for name in waivers))
 
 

@@ -71,7 +71,7 @@ def agreement(master_name: str, views: Sequence[SentinelView], identity: Callabl
     most = max(votes.values(), key=len, default=[])
     return Agreement(
         master_name=master_name,
-        master=min(most, key=lambda it: is_loopback(it.host)) if len(most) > len(voters) // 2 else None,
+        master=min(most, key=lambda address: is_loopback(address.host)) if len(most) > len(voters) // 2 else None,
         named_by=len(most),
         asked=len(voters),
         answered=sum(view.reachable for view in views),

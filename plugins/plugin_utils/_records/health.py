@@ -143,7 +143,9 @@ def root_causes(findings: Sequence[Check]) -> list[Check]:
     Leave out the checks that the user has waived, so that their consequences count as problems in their own right.
     """
     causes = {(check.name, check.status) for check in findings if not check.caused_by}
-    return [it for it in findings if causes.isdisjoint({(it.caused_by, CRITICAL), (it.caused_by, it.status)})]
+    return [
+        check for check in findings if causes.isdisjoint({(check.caused_by, CRITICAL), (check.caused_by, check.status)})
+    ]
 
 
 @dataclass(frozen=True)

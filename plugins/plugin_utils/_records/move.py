@@ -224,12 +224,12 @@ def by_cause(moves: Iterable[Move]) -> list[Move]:
         # One login serves all masters, so it is refused by the nodes of each.
         cause = without_servers(move.msg) if move.error in ("node_auth", "node_tls", "node_not_permitted") else move.msg
         alike.setdefault(cause if move.is_plain_refusal else index, []).append(move)
-    return [replace(them[0], name=", ".join(it.name for it in them)) for them in alike.values()]
+    return [replace(group[0], name=", ".join(member.name for member in group)) for group in alike.values()]
 
 
 def failure_texts(moves: Iterable[Move]) -> list[str]:
     """Return what a role's final error says about these failed masters."""
-    return [f"{it.name}: {it.problem} {it.remedy * it.is_plain_refusal}".strip() for it in by_cause(moves)]
+    return [f"{move.name}: {move.problem} {move.remedy * move.is_plain_refusal}".strip() for move in by_cause(moves)]
 
 
 def loss_warning(names: Iterable[str]) -> str:

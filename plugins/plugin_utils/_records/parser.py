@@ -73,7 +73,7 @@ def parse_lines(kind: type[_DataclassT], output: str) -> _DataclassT:
     found: dict[str, object] = {}
     for name, annotation in kind.__annotations__.items():
         values = [value for word, _space, value in lines if word == name]
-        shapes = {"bool": bool(values), "tuple": values, "Mapping": dict(it.partition(" ")[::2] for it in values)}
+        shapes = {"bool": bool(values), "tuple": values, "Mapping": dict(value.partition(" ")[::2] for value in values)}
         found[name] = shapes.get(annotation.partition("[")[0], next(iter(values), None))
     return parse(kind, found)
 

@@ -178,7 +178,7 @@ class _Track:
 
 def trace(run: ParsedRun) -> Trace | None:
     """Derive each server's states over time from the events of a run; ``None`` if no failover was attempted."""
-    if not any(_tells_of_a_failover(it) for it in run.timeline):
+    if not any(_tells_of_a_failover(entry) for entry in run.timeline):
         return None
     return _Walk(run).walk()
 
@@ -196,10 +196,10 @@ _TRIED = (
 _TOLD_OF = ("+try-failover", "+promoted-slave", "+switch-master")
 
 
-def _tells_of_a_failover(it: ParsedEntry) -> bool:
-    if it.sentinel:
-        return it.kind in _TOLD_OF
-    return it.kind in _TRIED or (it.kind == EntryKind.STEP_BEGINS and it.step == JOIN.name)
+def _tells_of_a_failover(entry: ParsedEntry) -> bool:
+    if entry.sentinel:
+        return entry.kind in _TOLD_OF
+    return entry.kind in _TRIED or (entry.kind == EntryKind.STEP_BEGINS and entry.step == JOIN.name)
 
 
 class _Walk:
@@ -223,11 +223,11 @@ class _Walk:
         self._calm_again_ms: float | None = None
 
     def walk(self) -> Trace:
-        for it in self._run.timeline:
-            if it.sentinel:
-                self._apply_sentinel_event(it)
-            elif it.kind in DRAWN:
-                DRAWN[it.kind](self, it)
+        for entry in self._run.timeline:
+            if entry.sentinel:
+                self._apply_sentinel_event(entry)
+            elif entry.kind in DRAWN:
+                DRAWN[entry.kind](self, entry)
         end_ms = self._run.timeline[-1].at_ms
         if self._promoted_ms is not None and self._run.write_gap_ms is not None and self._stop_is_open:
             self._end_stop(self._stops[-1].start_ms + self._run.write_gap_ms)
@@ -235,7 +235,10 @@ class _Walk:
         return Trace(
             lanes=self._lanes(end_ms),
             stops=tuple(self._stops),
-            marks=tuple(Mark(at_ms, label) for label, at_ms in sorted(self._marks.items(), key=lambda it: it[1])),
+            marks=tuple(
+                Mark(at_ms, label)
+                for label, at_ms in sorted(self._marks.items(), key=lambda timed_label: timed_label[1])
+            ),
             zero_ms=zero_ms,
             zero_means=means,
             focus_ms=self._focus(zero_ms, end_ms),
@@ -246,71 +249,71 @@ class _Walk:
 
     # Entries of the module
 
-    def enter(self, it: ParsedEntry) -> None:
-        if it.step in STAGES:
-            self._program.turn(it.at_ms, STAGES[it.step])
-        if it.step == DEMOTE.name and self._fenced_ms is not None:
-            self._mark(it.at_ms, spoken(CATCH_UP))
+    def enter(self, entry: ParsedEntry) -> None:
+        if entry.step in STAGES:
+            self._program.turn(entry.at_ms, STAGES[entry.step])
+        if entry.step == DEMOTE.name and self._fenced_ms is not None:
+            self._mark(entry.at_ms, spoken(CATCH_UP))
 
-    def fence(self, it: ParsedEntry) -> None:
-        self._fenced_ms = it.at_ms
-        self._stops.append(WriteStop(it.at_ms, None))
-        _turn(self._nodes.get(it.subject), it.at_ms, STOPPED)
-        self._mark(it.at_ms, spoken(FENCE))
+    def fence(self, entry: ParsedEntry) -> None:
+        self._fenced_ms = entry.at_ms
+        self._stops.append(WriteStop(entry.at_ms, None))
+        _turn(self._nodes.get(entry.subject), entry.at_ms, STOPPED)
+        self._mark(entry.at_ms, spoken(FENCE))
 
-    def lift(self, it: ParsedEntry) -> None:
-        self._write_again(it, "writes continue")
+    def lift(self, entry: ParsedEntry) -> None:
+        self._write_again(entry, "writes continue")
 
-    def roll_back(self, it: ParsedEntry) -> None:
-        self._write_again(it, "rolled back")
-        self._end_promotion(it.at_ms)
+    def roll_back(self, entry: ParsedEntry) -> None:
+        self._write_again(entry, "rolled back")
+        self._end_promotion(entry.at_ms)
 
-    def _write_again(self, it: ParsedEntry, label: str) -> None:
-        self._calm_again_ms = it.at_ms
-        self._end_stop(it.at_ms)
-        _turn(self._nodes.get(it.subject), it.at_ms, MASTER)
-        self._mark(it.at_ms, label)
+    def _write_again(self, entry: ParsedEntry, label: str) -> None:
+        self._calm_again_ms = entry.at_ms
+        self._end_stop(entry.at_ms)
+        _turn(self._nodes.get(entry.subject), entry.at_ms, MASTER)
+        self._mark(entry.at_ms, label)
 
-    def demote(self, it: ParsedEntry) -> None:
-        _turn(self._nodes.get(it.subject), it.at_ms, REPLICA)
-        self._mark(it.at_ms, spoken(DEMOTE))
+    def demote(self, entry: ParsedEntry) -> None:
+        _turn(self._nodes.get(entry.subject), entry.at_ms, REPLICA)
+        self._mark(entry.at_ms, spoken(DEMOTE))
 
-    def doubt(self, it: ParsedEntry) -> None:
-        _turn(self._nodes.get(it.subject), it.at_ms, DOUBT)
-        self._mark(it.at_ms, "in doubt")
+    def doubt(self, entry: ParsedEntry) -> None:
+        _turn(self._nodes.get(entry.subject), entry.at_ms, DOUBT)
+        self._mark(entry.at_ms, "in doubt")
 
-    def trigger(self, it: ParsedEntry) -> None:
-        self._triggered_ms = it.at_ms
-        self._mark(it.at_ms, spoken(TRIGGER))
+    def trigger(self, entry: ParsedEntry) -> None:
+        self._triggered_ms = entry.at_ms
+        self._mark(entry.at_ms, spoken(TRIGGER))
         candidate = self._nodes.get(self._run.plan.new_master or self._run.new_master)
         if candidate is not None and candidate.state != MASTER:
-            candidate.turn(it.at_ms, PROMOTING)
+            candidate.turn(entry.at_ms, PROMOTING)
 
-    def promote(self, it: ParsedEntry) -> None:
-        self._promoted(it.at_ms, it.subject)
+    def promote(self, entry: ParsedEntry) -> None:
+        self._promoted(entry.at_ms, entry.subject)
 
-    def announce(self, it: ParsedEntry) -> None:
-        _turn(self._sentinels.get(it.subject), it.at_ms, NAMES_NEW)
-        self._mark(it.at_ms, spoken(ANNOUNCE))
+    def announce(self, entry: ParsedEntry) -> None:
+        _turn(self._sentinels.get(entry.subject), entry.at_ms, NAMES_NEW)
+        self._mark(entry.at_ms, spoken(ANNOUNCE))
 
-    def agree(self, it: ParsedEntry) -> None:
-        self._agreed_ms = it.at_ms
-        self._end_stop(it.at_ms)
-        self._mark(it.at_ms, spoken(AGREE))
+    def agree(self, entry: ParsedEntry) -> None:
+        self._agreed_ms = entry.at_ms
+        self._end_stop(entry.at_ms)
+        self._mark(entry.at_ms, spoken(AGREE))
         for sentinel in self._sentinels.values():
-            sentinel.turn(it.at_ms, NAMES_NEW)
+            sentinel.turn(entry.at_ms, NAMES_NEW)
 
-    def redirect(self, it: ParsedEntry) -> None:
-        _turn(self._nodes.get(it.subject), it.at_ms, REDIRECTED)
+    def redirect(self, entry: ParsedEntry) -> None:
+        _turn(self._nodes.get(entry.subject), entry.at_ms, REDIRECTED)
 
-    def stray_demoted(self, it: ParsedEntry) -> None:
-        _turn(self._nodes.get(it.subject), it.at_ms, REPLICA)
+    def stray_demoted(self, entry: ParsedEntry) -> None:
+        _turn(self._nodes.get(entry.subject), entry.at_ms, REPLICA)
 
-    def settle(self, it: ParsedEntry) -> None:
+    def settle(self, entry: ParsedEntry) -> None:
         for replica in self._run.replicas:
             node = self._nodes.get(replica.address)
             if node is not None:
-                node.turn(it.at_ms, REPLICA if replica.following else node.state)
+                node.turn(entry.at_ms, REPLICA if replica.following else node.state)
 
     def _mark(self, at_ms: float, label: str) -> None:
         self._marks.setdefault(label, at_ms)
@@ -344,34 +347,34 @@ class _Walk:
 
     # Events of the Sentinels
 
-    def _apply_sentinel_event(self, it: ParsedEntry) -> None:
-        node = self._nodes.get(it.subject)
-        if it.kind == "+try-failover" and not self._seen_triggered and self._triggered_ms is None:
-            self._triggered_ms = it.at_ms
-            self._mark(it.at_ms, spoken(TRIGGER))
-        elif it.kind in ("+promoted-slave", "+switch-master"):
-            self._apply_promotion_event(it, node)
-        elif it.kind in _NODE_STATES:
-            _turn(node, it.at_ms, _NODE_STATES[it.kind])
-        elif it.kind.startswith("-failover-abort"):
-            self._end_promotion(it.at_ms)
-        elif it.kind in ("+sdown", "-sdown"):
-            self._down(it, node or self._sentinels.get(it.subject))
+    def _apply_sentinel_event(self, event: ParsedEntry) -> None:
+        node = self._nodes.get(event.subject)
+        if event.kind == "+try-failover" and not self._seen_triggered and self._triggered_ms is None:
+            self._triggered_ms = event.at_ms
+            self._mark(event.at_ms, spoken(TRIGGER))
+        elif event.kind in ("+promoted-slave", "+switch-master"):
+            self._apply_promotion_event(event, node)
+        elif event.kind in _NODE_STATES:
+            _turn(node, event.at_ms, _NODE_STATES[event.kind])
+        elif event.kind.startswith("-failover-abort"):
+            self._end_promotion(event.at_ms)
+        elif event.kind in ("+sdown", "-sdown"):
+            self._down(event, node or self._sentinels.get(event.subject))
 
-    def _apply_promotion_event(self, it: ParsedEntry, node: _Track | None) -> None:
-        self._sentinels[it.sentinel].turn(it.at_ms, NAMES_NEW)
+    def _apply_promotion_event(self, event: ParsedEntry, node: _Track | None) -> None:
+        self._sentinels[event.sentinel].turn(event.at_ms, NAMES_NEW)
         if not self._seen_promoted and self._promoted_ms is None and node is not None:
-            self._promoted(it.at_ms, it.subject)
+            self._promoted(event.at_ms, event.subject)
 
     @staticmethod
-    def _down(it: ParsedEntry, track: _Track | None) -> None:
+    def _down(event: ParsedEntry, track: _Track | None) -> None:
         if track is None:
             return
-        if it.kind == "+sdown" and track.state not in (DOWN, STOPPED, MASTER):
+        if event.kind == "+sdown" and track.state not in (DOWN, STOPPED, MASTER):
             track.before_down = track.state
-            track.turn(it.at_ms, DOWN)
-        elif it.kind == "-sdown" and track.state == DOWN and track.before_down:
-            track.turn(it.at_ms, track.before_down)
+            track.turn(event.at_ms, DOWN)
+        elif event.kind == "-sdown" and track.state == DOWN and track.before_down:
+            track.turn(event.at_ms, track.before_down)
 
     # The trace as a whole
 
@@ -445,7 +448,11 @@ def _node_tracks(run: ParsedRun) -> dict[str, _Track]:
             *run.plan.siblings,
             *run.plan.lagging,
             *(replica.address for replica in run.replicas),
-            *(it.subject for it in run.timeline if it.sentinel and it.kind in ("+selected-slave", "+promoted-slave")),
+            *(
+                event.subject
+                for event in run.timeline
+                if event.sentinel and event.kind in ("+selected-slave", "+promoted-slave")
+            ),
         }
     )
     for address in (run.old_master, heir, run.new_master, *others):

@@ -26,11 +26,13 @@ def _mermaid_text(value: str) -> str:
 
 def mermaid_sequence(sequence: SequenceDiagram) -> Safe:
     """Return the sequence as a Mermaid sequence diagram, in a block of code."""
-    numbers = {it.key: f"p{number}" for number, it in enumerate(sequence.participants)}
+    numbers = {participant.key: f"p{number}" for number, participant in enumerate(sequence.participants)}
     lines = ["sequenceDiagram"]
-    for it in sequence.participants:
-        called = _mermaid_text(it.role) + (f"<br/>{_mermaid_text(it.name)}" if it.name else "")
-        lines.append(f"    participant {numbers[it.key]} as {called}")
+    for participant in sequence.participants:
+        called = _mermaid_text(participant.role) + (
+            f"<br/>{_mermaid_text(participant.name)}" if participant.name else ""
+        )
+        lines.append(f"    participant {numbers[participant.key]} as {called}")
     for message in sequence.messages:
         text = f"{_mermaid_text(sequence.when(message))}: {_mermaid_text(message.full_text)}"
         source, target = numbers[message.source], numbers[message.target]

@@ -71,7 +71,7 @@ class Participant:
 
     def called(self, among: Iterable[Participant]) -> str:
         """Return this participant's label: its role, plus its name if another one in ``among`` has the same role."""
-        alone = sum(1 for it in among if it.role == self.role) == 1
+        alone = sum(1 for other in among if other.role == self.role) == 1
         return self.role if alone else f"{self.role} {self.name}"
 
 
@@ -109,7 +109,7 @@ class SequenceDiagram:
 
     def between(self, message: Message) -> str:
         """Return ``sender → receiver`` for a message, or only the participant's label for a note."""
-        columns = {it.key: it.called(self.participants) for it in self.participants}
+        columns = {participant.key: participant.called(self.participants) for participant in self.participants}
         if message.kind == NOTE:
             return columns[message.source]
         return f"{columns[message.source]} → {columns[message.target]}"
@@ -122,7 +122,7 @@ def sequence_diagram(run: ParsedRun, traced: Trace) -> SequenceDiagram:
     left_out = max(0, len(said) - MAX_MESSAGES)
     said = said[:MAX_MESSAGES]
     spoken = {key for message in said for key in (message.source, message.target)}
-    participants = tuple(it for it in columns.participants if it.key in spoken)
+    participants = tuple(participant for participant in columns.participants if participant.key in spoken)
     return SequenceDiagram(participants, tuple(said), left_out, traced.zero_ms)
 
 
@@ -140,7 +140,9 @@ class _Participants:
             Participant(NEW, "master after" if run.moved else "replica", heir),
         ]
         replicas = {*run.plan.siblings, *run.plan.lagging, *(replica.address for replica in run.replicas)}
-        replicas.update(it.subject for it in run.timeline if it.kind.startswith(("+slave-reconf", "+convert-to")))
+        replicas.update(
+            event.subject for event in run.timeline if event.kind.startswith(("+slave-reconf", "+convert-to"))
+        )
         self._add("replica", "replicas", replicas)
         if run.leader:
             self._keys.setdefault(run.leader, LEADER)
@@ -186,20 +188,20 @@ def _merged(messages: Iterator[Message]) -> Iterator[Message]:
 
 def _messages(run: ParsedRun, columns: _Participants) -> Iterator[Message]:
     missed: set[tuple[str, str]] = set()
-    told = {it.subject for it in run.entries(EntryKind.ANNOUNCED, EntryKind.ANNOUNCE_FAILED)}
-    for it in run.timeline:
-        if it.kind == "+sdown":
-            missed.add((it.sentinel, it.subject))
-        elif it.kind == "-sdown" and (it.sentinel, it.subject) not in missed:
+    told = {announcement.subject for announcement in run.entries(EntryKind.ANNOUNCED, EntryKind.ANNOUNCE_FAILED)}
+    for entry in run.timeline:
+        if entry.kind == "+sdown":
+            missed.add((entry.sentinel, entry.subject))
+        elif entry.kind == "-sdown" and (entry.sentinel, entry.subject) not in missed:
             # When told to fail over, Valkey 9 marks the master as down without a +sdown. Ignore the matching -sdown.
             continue
-        if not it.sentinel:
-            spoken = MESSAGES.get(it.kind)
-            yield from spoken(_ModuleEntry(run, columns, it)) if spoken else ()
-        elif it.kind != "+config-update-from" or it.sentinel not in told:
+        if not entry.sentinel:
+            spoken = MESSAGES.get(entry.kind)
+            yield from spoken(_ModuleEntry(run, columns, entry)) if spoken else ()
+        elif entry.kind != "+config-update-from" or entry.sentinel not in told:
             # +config-update-from is left out if the module told this Sentinel: the event names another Sentinel, which
             # sent nothing.
-            yield from _event_messages(run, columns, it)
+            yield from _event_messages(run, columns, entry)
 
 
 @dataclass(frozen=True)
@@ -339,29 +341,29 @@ MESSAGES: dict[str, Callable[[_ModuleEntry], Iterator[Message]]] = {
 """Kind of an entry of the module -> the messages that it stands for."""
 
 
-def _event_messages(run: ParsedRun, columns: _Participants, it: ParsedEntry) -> Iterator[Message]:
-    sentinel, subject = columns.key(it.sentinel), columns.key(it.subject)
+def _event_messages(run: ParsedRun, columns: _Participants, event: ParsedEntry) -> Iterator[Message]:
+    sentinel, subject = columns.key(event.sentinel), columns.key(event.subject)
     if sentinel is None:
         return
-    note = _event_note(columns, it)
+    note = _event_note(columns, event)
     if note:
-        yield Message(it.at_ms, sentinel, sentinel, NOTE, note)
+        yield Message(event.at_ms, sentinel, sentinel, NOTE, note)
     elif subject is None:
         return
-    elif it.kind == "+failover-state-wait-promotion" and run.strategy == "coordinated":
-        yield Message(it.at_ms, sentinel, OLD, CALL, "FAILOVER TO the replica")
-    elif it.kind in _SENT_BY_SENTINEL:
-        yield Message(it.at_ms, sentinel, subject, CALL, _SENT_BY_SENTINEL[it.kind])
-    elif it.kind in _ANSWERED_TO_SENTINEL:
-        yield Message(it.at_ms, subject, sentinel, REPLY, _ANSWERED_TO_SENTINEL[it.kind])
-    elif it.kind == "+config-update-from":
-        yield Message(it.at_ms, subject, sentinel, CALL, "the new master's address")
+    elif event.kind == "+failover-state-wait-promotion" and run.strategy == "coordinated":
+        yield Message(event.at_ms, sentinel, OLD, CALL, "FAILOVER TO the replica")
+    elif event.kind in _SENT_BY_SENTINEL:
+        yield Message(event.at_ms, sentinel, subject, CALL, _SENT_BY_SENTINEL[event.kind])
+    elif event.kind in _ANSWERED_TO_SENTINEL:
+        yield Message(event.at_ms, subject, sentinel, REPLY, _ANSWERED_TO_SENTINEL[event.kind])
+    elif event.kind == "+config-update-from":
+        yield Message(event.at_ms, subject, sentinel, CALL, "the new master's address")
 
 
-def _event_note(columns: _Participants, it: ParsedEntry) -> str:
+def _event_note(columns: _Participants, event: ParsedEntry) -> str:
     """Return the text for a Sentinel event that is drawn as a note, not an arrow; empty for any other event."""
-    if it.kind.startswith(_GIVES_UP):
-        return f"gives up: {it.kind[len(_GIVES_UP) :].replace('-', ' ')}"
-    if it.kind in _SEEN_BY_SENTINEL:
-        return f"{_SEEN_BY_SENTINEL[it.kind]} {columns.name(it.subject)}"
-    return _TOLD_BY_SENTINEL.get(it.kind, "")
+    if event.kind.startswith(_GIVES_UP):
+        return f"gives up: {event.kind[len(_GIVES_UP) :].replace('-', ' ')}"
+    if event.kind in _SEEN_BY_SENTINEL:
+        return f"{_SEEN_BY_SENTINEL[event.kind]} {columns.name(event.subject)}"
+    return _TOLD_BY_SENTINEL.get(event.kind, "")

@@ -79,16 +79,16 @@ def draw_sequence(sequence: SequenceDiagram) -> SequenceSvg:
     """Compute the SVG layout of a sequence diagram: the coordinates of every column, arrow and note."""
     participants = sequence.participants
     spacing = (WIDTH - TIME_WIDTH) / max(1, len(participants))
-    names = short_names(it.name for it in participants if ":" in it.name)
+    names = short_names(participant.name for participant in participants if ":" in participant.name)
     columns = {
-        it.key: Column(
+        participant.key: Column(
             TIME_WIDTH + spacing * (number + 0.5),
-            it.role,
-            shorten(names.get(it.name, it.name), int(spacing / 7)),
-            it.name,
-            it.key,
+            participant.role,
+            shorten(names.get(participant.name, participant.name), int(spacing / 7)),
+            participant.name,
+            participant.key,
         )
-        for number, it in enumerate(participants)
+        for number, participant in enumerate(participants)
     }
     arrows, silences = [], []
     y = HEAD_HEIGHT + 4

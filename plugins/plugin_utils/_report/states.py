@@ -78,11 +78,11 @@ def state_diagram(run: ParsedRun, traced: Trace) -> StateDiagram:
     """Build the diagram of the states that the deployment went through during the switchover."""
     states = [State("Ready", "Ready", f"{run.old_master or 'the old master'} is the master")]
     entered: list[tuple[str, float]] = []
-    for it in run.entries(*_INNER):
-        key, title, detail = _INNER[it.kind]
+    for entry in run.entries(*_INNER):
+        key, title, detail = _INNER[entry.kind]
         if all(state.key != key for state in states):
             states.append(State(key, title, detail, inner=True))
-            entered.append((key, it.at_ms))
+            entered.append((key, entry.at_ms))
     if not entered and (told := run.entries(EntryKind.ANNOUNCED)):
         states.append(State("Promoted", "Promoted before", "the Sentinels are told", inner=True))
         entered.append(("Promoted", told[0].at_ms))

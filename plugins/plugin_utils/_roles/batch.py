@@ -180,7 +180,7 @@ def _by_servers(routes: Sequence[list[Member]], hostvars: HostVars) -> list[list
     groups: list[tuple[Result, list[Member]]] = []
     for masters, route in sorted(seen, key=lambda pair: (bool(pair[1][0].nameless), not pair[0])):
         is_rejected = hostvars[route[0].host]["__window_topology"].get("error") in _LOGIN_ERRORS
-        candidates = (it for it in groups if not is_rejected or _names_a_sentinel_of(it[0], route[0]))
+        candidates = (group for group in groups if not is_rejected or _names_a_sentinel_of(group[0], route[0]))
         same = (members for others, members in candidates if _is_same(others, masters, route[0]))
         if (members := next(same, None)) is None:
             groups.append((masters, list(route)))
@@ -263,7 +263,10 @@ def _is_risk(variable: str, member: Member) -> bool:
 def _override_warnings(group: Sequence[Member]) -> Iterator[str]:
     """Yield a warning if other hosts' options are ignored because the first host of ``group`` runs the role for all."""
     leader, *others = group
-    names = {it.host: [name for name in _differences(leader, it) if not name.endswith(_WHERE_TO_ACT)] for it in others}
+    names = {
+        member.host: [name for name in _differences(leader, member) if not name.endswith(_WHERE_TO_ACT)]
+        for member in others
+    }
     if hosts := [host for host in names if names[host]]:
         variables = ", ".join(dict.fromkeys(chain(*names.values())))
         yield (

@@ -110,7 +110,8 @@ def postcheck(
     if "checks" not in health:
         return {"lines": [], "failure": f"The post-check gave no result: {health.get('msg') or NOT_KNOWN_WHY}"}
     waited = (
-        {**it, "caused_by": "nodes_reachable" * (DENIES_ACCESS in it["detail"])} for it in wait.get("unsettled") or ()
+        {**check, "caused_by": "nodes_reachable" * (DENIES_ACCESS in check["detail"])}
+        for check in wait.get("unsettled") or ()
     )
     checks = [*waited, *_marker_checks(unless_skipped(marker)), *health["checks"]]
     # The waivers are shared with the pre-check, so one for a check that does not run here may well have been needed.

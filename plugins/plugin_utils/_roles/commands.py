@@ -134,7 +134,11 @@ def rewrite(result: Result, commands: Sequence[Result], run: Invocation, remote_
             addresses and files.
     """
     by_line = {command["line"]: command for command in commands}
-    remedies = {with_reminder(it["line"], it.get("secrets", ())): it for it in commands if not it.get("is_failback")}
+    remedies = {
+        with_reminder(command["line"], command.get("secrets", ())): command
+        for command in commands
+        if not command.get("is_failback")
+    }
     steps = {old: _render_command(command, run) for old, command in remedies.items()}
     places = {
         line: f"On {remote_host}: " for line, command in by_line.items() if remote_host and "module" not in command
@@ -163,17 +167,19 @@ def _as_data(advised: Sequence[Result], way_back: Result | None, run: Invocation
     """Return the options of the failback, and the survey's answers for each advised command that restores a master."""
     if run.ad_hoc_host:
         return {}
-    answers = [_recovery_answers(it["options"], run) for it in advised if it.get("module") == "recover"]
+    answers = [_recovery_answers(command["options"], run) for command in advised if command.get("module") == "recover"]
     # The workflow for a recovery replaces a dead master without being asked to.
-    answers += [{} for it in advised if it.get("options", {}).get("strategy") == "plain"]
+    answers += [{} for command in advised if command.get("options", {}).get("strategy") == "plain"]
     found = {"recovery_answers": answers, "way_back_options": way_back and options_of_failback(way_back)}
     return {key: value for key, value in found.items() if value}
 
 
 def _recovery_answers(options: Result, run: Invocation) -> dict[str, Any]:
     names = run.names_of("recover")
-    given = {names.option_of(name): it for name, it in _extra_variables_for(run, names, options).items() if it != ""}
-    return {name: it for name, it in given.items() if name in _RECOVERY_QUESTIONS}
+    given = {
+        names.option_of(name): value for name, value in _extra_variables_for(run, names, options).items() if value != ""
+    }
+    return {name: value for name, value in given.items() if name in _RECOVERY_QUESTIONS}
 
 
 def advice_of(result: Result) -> str:
@@ -192,7 +198,7 @@ def workflow_advice(recoveries: Sequence[Result], is_again: bool = False) -> str
     """
     if not recoveries:
         return ""
-    choices = (" ".join(f"{name}={value}" for name, value in it.items()) for it in recoveries if it)
+    choices = (" ".join(f"{name}={value}" for name, value in recovery.items()) for recovery in recoveries if recovery)
     answers = " or with ".join(dict.fromkeys(choices))
     # No punctuation follows an answer, because it would be copied with the value.
     return f"In AWX, launch the workflow Sentinel recovery{' again' * is_again}{f' with {answers}' if answers else '.'}"

@@ -152,14 +152,14 @@ def _successor_refusal(run: DrillRun) -> str:
 
     For a replica under maintenance it is enough that Sentinel may choose it.
     """
-    replicas = [it for it in run.precheck.snapshot.nodes if it.in_sync and it.address != run.old_master]
-    best = min((it.replication.priority for it in replicas if it.replication.priority), default=None)
-    heirs = {it.address for it in replicas if it.replication.priority == best}
-    blockers = [it for it in read_blockers([run.precheck], run.precheck_waivers) if it.address in heirs]
-    is_maintained = any(it.error == "target_in_maintenance" for it in blockers)
-    if not (is_maintained or (heirs and heirs == {it.address for it in blockers})):
+    replicas = [node for node in run.precheck.snapshot.nodes if node.in_sync and node.address != run.old_master]
+    best = min((replica.replication.priority for replica in replicas if replica.replication.priority), default=None)
+    heirs = {replica.address for replica in replicas if replica.replication.priority == best}
+    blockers = [blocker for blocker in read_blockers([run.precheck], run.precheck_waivers) if blocker.address in heirs]
+    is_maintained = any(blocker.error == "target_in_maintenance" for blocker in blockers)
+    if not (is_maintained or (heirs and heirs == {blocker.address for blocker in blockers})):
         return ""
-    causes = " ".join(f"{it.detail}. {it.remedy}" for it in blockers)
+    causes = " ".join(f"{blocker.detail}. {blocker.remedy}" for blocker in blockers)
     return f"Sentinel {'may' if is_maintained else 'would'} promote a replica that cannot take over: {causes} Nothing was done."
 
 

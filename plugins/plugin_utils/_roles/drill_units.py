@@ -22,7 +22,11 @@ def unit_of(command: str) -> str:
 
 def wrong_units(commands: Mapping[str, str], pid: int, host: str, facts: Facts) -> str:
     """Return which of the commands, given by their variables, miss the master, and what to set; empty if none does."""
-    judged = {name: it for name, it in commands.items() if not _may_start_a_helper(it, commands.values(), facts)}
+    judged = {
+        name: command
+        for name, command in commands.items()
+        if not _may_start_a_helper(command, commands.values(), facts)
+    }
     causes = {name: why for name, command in judged.items() if (why := _why_it_misses(command, pid, facts))}
     if not causes:
         return ""
@@ -58,4 +62,4 @@ def _why_it_misses(command: str, pid: int, facts: Facts) -> str:
 def hits_another_server(commands: Iterable[str], pid: int, facts: Facts) -> bool:
     """Return whether a command would stop or signal a unit that runs another server, and not the master."""
     units = (unit_of(command) for command in commands if not command.startswith("systemctl start"))
-    return bool(pid) and any(it in facts.other and facts.unit.get(it) != facts.of(pid).unit for it in units)
+    return bool(pid) and any(unit in facts.other and facts.unit.get(unit) != facts.of(pid).unit for unit in units)

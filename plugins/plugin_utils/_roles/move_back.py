@@ -80,10 +80,10 @@ def plan_failback(seen: Result, look_up: LookUp = no_dns) -> dict[str, Any]:
 
 def with_failures_marked(drains: Result) -> dict[str, Any]:
     """Return the loop result of the drains as it would be without the task's ``failed_when``."""
-    results = [{**it, "failed": True} if it.get("error") else it for it in drains.get("results", ())]
+    results = [{**drain, "failed": True} if drain.get("error") else drain for drain in drains.get("results", ())]
     failed = {"failed": True, "msg": "One or more items failed", "results": results}
     own = dict(without_deprecated(drains))
-    return own | failed if any(it.get("error") for it in results) else own
+    return own | failed if any(drain.get("error") for drain in results) else own
 
 
 def with_moves_within_hosts(drains: Result, within: Result) -> dict[str, Any]:

@@ -53,7 +53,7 @@ class Pending:
     def without(self, recorded: Iterable[Move]) -> Pending:
         """Return a copy without the finished moves that the history has already."""
         ids = {move.id for move in recorded if move.id}
-        return replace(self, moves=tuple(it for it in self.moves if it.outcome == BEGUN or it.id not in ids))
+        return replace(self, moves=tuple(move for move in self.moves if move.outcome == BEGUN or move.id not in ids))
 
     def settle(
         self, seen: Sequence[Move], servers: Iterable[str], recorded: Sequence[Move] = ()

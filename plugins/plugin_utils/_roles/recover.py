@@ -69,7 +69,11 @@ def _unhealthy_masters(masters: Result) -> list[str]:
     Warnings count too, because replicas that an interrupted recovery has detached cause only a warning. Clients
     that write to a replica do not count, because they are no fault of the servers.
     """
-    return [name for name, master in masters.items() if any(it["name"] != REFUSED_CLIENTS for it in master["findings"])]
+    return [
+        name
+        for name, master in masters.items()
+        if any(finding["name"] != REFUSED_CLIENTS for finding in master["findings"])
+    ]
 
 
 def _planned(rows: Iterable[Result]) -> list[Result]:
@@ -219,7 +223,7 @@ def _advice_after_refusal(row: Result, is_in_workflow: bool) -> str:
     """
     recoveries = row.get("recovery_answers") or ()
     advice = workflow_advice(recoveries, is_in_workflow)
-    if not any(it.get("target") or it.get("accept_loss") == "true" for it in recoveries):
+    if not any(answers.get("target") or answers.get("accept_loss") == "true" for answers in recoveries):
         return advice
     return f'First read "What to do" above, because the following answers can lose writes. {advice}'
 

@@ -61,18 +61,18 @@ def examine(options: Result, role: str, search_path: Sequence[str], playbooks: S
     """
     found = find(options, role, search_path, playbooks)
     rejected, warnings = dict.fromkeys(found["files"], ""), []
-    own = [it for it in _IN_ORDER if os.path.isabs(found["files"].get(it, ""))]
+    own = [name for name in _IN_ORDER if os.path.isabs(found["files"].get(name, ""))]
     may_have_handlers = False
     for option in own:
         reader = TaskReader(role, list(map(str, search_path)))
         faults = [] if found["missing"][option] else list(dict.fromkeys(reader.faults(found["files"][option])))
         # A role leaves its handlers in the play, also for the later files.
         may_have_handlers |= reader.may_have_handlers or bool(found["missing"][option])
-        faults = [it for it in faults if not (it.needs_handler and may_have_handlers)]
+        faults = [fault for fault in faults if not (fault.needs_handler and may_have_handlers)]
         # The tasks of an earlier file may install what a later one lacks.
-        sure = [it for it in faults if it.is_reached and (option == own[0] or not it.is_lack)]
+        sure = [fault for fault in faults if fault.is_reached and (option == own[0] or not fault.is_lack)]
         # The role failover loads its failure tasks in every run, but a good run does not run them.
-        sure = [it for it in sure if not (it.can_load and option == "failure_tasks")]
+        sure = [fault for fault in sure if not (fault.can_load and option == "failure_tasks")]
         if sure:
             rejected[option] = _sentences(f"{role}_{option}", sure[0])
         else:

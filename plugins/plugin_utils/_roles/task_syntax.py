@@ -90,14 +90,14 @@ class TaskReader:
 
     def _in_tasks(self, files: Sequence[str], tasks: Any) -> Iterator[Fault]:
         if not isinstance(tasks, (list, type(None))) or not all(
-            it is None or isinstance(it, dict) for it in tasks or ()
+            task is None or isinstance(task, dict) for task in tasks or ()
         ):
             yield Fault(f"{files[-1]} has something other than a list of tasks", "Begin each task with a dash")
             return
-        for task in (it for it in tasks or () if it is not None):
+        for task in (task for task in tasks or () if task is not None):
             try:
                 # The groups in module_defaults can be resolved only within a play.
-                yield from self._in_task(files, {key: it for key, it in task.items() if key != "module_defaults"})
+                yield from self._in_task(files, {key: value for key, value in task.items() if key != "module_defaults"})
             except AnsibleError as error:
                 fault = self._unless_of_a_lookup(task, Fault(_rejection(files[-1], task, error)))
                 yield _playbook(files[-1]) if _OF_A_PLAYBOOK & set(task) else fault
@@ -153,7 +153,7 @@ class TaskReader:
             return
         playbook = self._loader.get_basedir()
         folders = [os.path.join(playbook, "roles"), *constants.DEFAULT_ROLES_PATH, playbook, os.getcwd()]
-        found = [place for it in folders if os.path.exists(place := os.path.join(it, os.path.expanduser(name)))]
+        found = [place for folder in folders if os.path.exists(place := os.path.join(folder, os.path.expanduser(name)))]
         # A hook may well mean a role of this collection by its short name.
         if (ours := _COLLECTION / "roles" / name).is_dir():
             yield from _hidden(path, name, str(ours)) if found or os.path.isdir(f"roles/{name}") else ()
@@ -184,9 +184,9 @@ class TaskReader:
         # Ansible goes outwards through the including files, by the names that they were included with.
         written = (os.path.dirname(self._names.get(file, file)) for file in reversed(files))
         outwards = accumulate(written, lambda inner, outer: os.path.join(outer, inner))
-        folders = [*(os.path.join(self._role, "tasks", it) for it in outwards), *self._own_folders]
+        folders = [*(os.path.join(self._role, "tasks", subfolder) for subfolder in outwards), *self._own_folders]
         folders.insert(len(folders) if is_import else 0, self._role)
-        places = (self._loader.path_dwim_relative(it, "tasks", name, is_role=not is_import) for it in folders)
+        places = (self._loader.path_dwim_relative(folder, "tasks", name, is_role=not is_import) for folder in folders)
         found = next(map(os.path.abspath, filter(os.path.isfile, places)), "")
         if not found:
             yield _not_found(files[-1], name, [os.path.abspath("tasks"), os.path.dirname(files[0]), *self._own_folders])
@@ -221,7 +221,7 @@ def _hidden(path: str, name: str, found: str) -> Iterator[Fault]:
 
 def _not_found(path: str, name: str, folders: Sequence[str]) -> Fault:
     # It is never sure, because Ansible may know of further folders.
-    own = ", ".join(dict.fromkeys(it for it in folders if not is_of_the_collection(it)))
+    own = ", ".join(dict.fromkeys(folder for folder in folders if not is_of_the_collection(folder)))
     remedy = f"Ansible looks in {own}. Put it there, or give its full path"
     remedy = "Correct that path" if os.path.isabs(os.path.expanduser(name)) else remedy
     return Fault(f"{path} needs {name}, which was not found", remedy, is_lack=True, is_reached=False)

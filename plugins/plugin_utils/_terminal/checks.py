@@ -82,7 +82,7 @@ def _findings(labelled: Iterable[tuple[str, Check]], symptoms: Sequence[Check]) 
             last = remedy
         if servers := [server for other in others for server in other.servers if server not in check.servers]:
             lines += _wrapped("", f"The same applies to {', '.join(servers)}.")
-        if related := dict.fromkeys(it.name for it in symptoms if it.caused_by == check.name):
+        if related := dict.fromkeys(symptom.name for symptom in symptoms if symptom.caused_by == check.name):
             lines += _wrapped("", f"Related findings, shown with -v: {', '.join(related)}")
     return lines
 

@@ -41,7 +41,7 @@ def history_lines(moves: Sequence[Result], damage: Sequence[str], is_whole: bool
 
 def _without_empty_columns(rows: list[tuple[str, ...]]) -> list[tuple[str, ...]]:
     columns = zip(*rows)
-    return list(zip(*(it for it in columns if it[0] in HEADER or set(it[1:]) - {NO_VALUE})))
+    return list(zip(*(column for column in columns if column[0] in HEADER or set(column[1:]) - {NO_VALUE})))
 
 
 def _warnings(damage: Sequence[str]) -> list[str]:
@@ -61,7 +61,7 @@ def _row(move: Mapping[str, Any]) -> tuple[str, ...]:
         *(move.get(key) for key in ("by", "role", "deployment")),
         _names(move.get("hosts")),
         _settings(move.get("settings")),
-        ": ".join(str(it) for it in (_names(move.get("stopped_at")), move.get("stage")) if it),
+        ": ".join(str(part) for part in (_names(move.get("stopped_at")), move.get("stage")) if part),
         _names(move.get("down_servers")),
         move.get("error"),
     )
@@ -75,4 +75,4 @@ def _settings(by_node: object) -> str:
 
 
 def _names(value: object) -> str:
-    return abridged([str(it) for it in value]) if isinstance(value, list) else ""
+    return abridged([str(name) for name in value]) if isinstance(value, list) else ""

@@ -90,7 +90,11 @@ def _plan_lines(result: Switchover, is_brief: bool) -> Sequence[str]:
     longest_ms = result.plan.worst_case_write_stop_ms
     shows_all = not is_brief or (result.plan.action, result.plan.strategy) != ("move", "fenced")
     return [
-        *(it for it in result.plan.steps if shows_all or it in result.plan.repairs or it.startswith(UNUSUAL_STEPS)),
+        *(
+            step
+            for step in result.plan.steps
+            if shows_all or step in result.plan.repairs or step.startswith(UNUSUAL_STEPS)
+        ),
         *([f"writes pause for {longest_ms:g} ms at most, unless the run is killed"] if longest_ms else []),
     ]
 

@@ -45,13 +45,13 @@ def status_lines(
         if not row["details"]:
             continue
         causes = _causes(row)
-        first = first_with.setdefault(repr([(without_servers(it.detail), it.remedy) for it in causes]), name)
+        first = first_with.setdefault(repr([(without_servers(cause.detail), cause.remedy) for cause in causes]), name)
         said = _plan_and_check_lines(row["details"], is_verbose)
         if is_recovering and row["state"]["name"] not in ("working", "refusing_writes"):
             said = []
         elif first != name and causes and not is_verbose:
             said = [f"The same kind of findings as for {first}. To see them, add -v."]
-        topology = topology_lines({name: row["details"]["topology"]}, " ".join(it.detail for it in causes))
+        topology = topology_lines({name: row["details"]["topology"]}, " ".join(cause.detail for cause in causes))
         lines += ["", *topology, *(f"  {line}" for line in said)]
     if more := sum(bool(row["findings"]) and not row["details"] for row in masters.values()):
         lines += ["", f"Unhealthy masters not shown in detail: {more}. To see one, add -e master_name=NAME."]
@@ -64,7 +64,7 @@ def _causes(row: Mapping[str, Any]) -> list[Check]:
 
 def _in_sync_cell(row: Mapping[str, Any]) -> str:
     # Count the replicas that are running, but could not be asked.
-    details = [it["detail"] for it in row["findings"] if it["name"] == "replica"]
+    details = [finding["detail"] for finding in row["findings"] if finding["name"] == "replica"]
     unknown = sum(DENIES_ACCESS in detail or OUT_OF_REACH in detail for detail in details)
     if unknown and not row["replicas_in_sync"]:
         return f"? of {row['replicas']}"
@@ -90,13 +90,17 @@ def _plan_and_check_lines(details: Mapping[str, Any], is_verbose: bool) -> list[
     found = [check for check in checks if check["status"] != "ok"]
     lines = check_lines(checks, is_brief=not is_verbose)
     has_failed = any(check["status"] == "critical" for check in found)
-    if details["refusal"] and (has_failed or any(it["detail"] in details["refusal"] for it in found)):
+    if details["refusal"] and (has_failed or any(check["detail"] in details["refusal"] for check in found)):
         # The failed checks have the cause and the remedy, which must fit on one screen with the master's row.
         return lines
     # The plan repeats the warnings of some checks, and so do the objections to a replica.
-    plan = replace(plan, notes=tuple(note for note in plan.notes if not any(it["detail"] in note for it in found)))
+    plan = replace(
+        plan, notes=tuple(note for note in plan.notes if not any(check["detail"] in note for check in found))
+    )
     warned = {server for check in found if check["name"] == "replica" for server in check["servers"]}
-    candidates = [it for it in details["candidates"] if it["eligible"] or it["address"] not in warned]
+    candidates = [
+        candidate for candidate in details["candidates"] if candidate["eligible"] or candidate["address"] not in warned
+    ]
     is_moot = has_failed and plan.action != "move"
     return [*candidate_lines(plan, details["refusal"] or "", () if is_moot else candidates), *lines]
 

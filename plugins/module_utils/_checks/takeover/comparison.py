@@ -108,7 +108,7 @@ class Comparison(NamedTuple):
     early_expiry: str = ""
 
     def at_least(self, weight: Weight) -> list[Difference]:
-        return [it for it in self.differences if it.weight >= weight]
+        return [difference for difference in self.differences if difference.weight >= weight]
 
     @property
     def harm(self) -> tuple[int, ...]:
@@ -116,7 +116,7 @@ class Comparison(NamedTuple):
 
         Slight differences are ignored.
         """
-        return tuple(len(self.at_least(it)) for it in (Weight.LOSS, Weight.CRITICAL, Weight.HARMFUL))
+        return tuple(len(self.at_least(weight)) for weight in (Weight.LOSS, Weight.CRITICAL, Weight.HARMFUL))
 
     @property
     def loss(self) -> str:
@@ -130,16 +130,22 @@ class Comparison(NamedTuple):
         Missing data can only be overridden with ``accept_loss``, never with a waiver.
         """
         standing = [
-            it
-            for it in self.at_least(Weight.CRITICAL)
-            if not (accept_loss if it.weight == Weight.LOSS else it.check in waivers or it.waived_by in waivers)
+            difference
+            for difference in self.at_least(Weight.CRITICAL)
+            if not (
+                accept_loss
+                if difference.weight == Weight.LOSS
+                else difference.check in waivers or difference.waived_by in waivers
+            )
         ]
         return [as_check(self.address, rows, CRITICAL, how_to_override(rows)) for rows in by_check(standing)]
 
 
 def by_check(differences: Collection[Difference]) -> list[list[Difference]]:
     """Group differences by the ``takeover_*`` check that reports them, omitting empty groups."""
-    return [rows for name in ASPECTS if (rows := [it for it in differences if it.check == name])]
+    return [
+        rows for name in ASPECTS if (rows := [difference for difference in differences if difference.check == name])
+    ]
 
 
 def how_to_override(differences: list[Difference]) -> str:
@@ -190,7 +196,12 @@ def foresee_failback(snapshot: Snapshot, old_master: Address | None, new_master:
     if not why and (lost := described(found.at_least(Weight.LOSS))):
         why = f"it would need accept_loss: {old.address} would differ in {lost}"
     return Failback(
-        tuple(rows[0].check for rows in by_check([it for it in found.differences if it.weight == Weight.CRITICAL])),
+        tuple(
+            rows[0].check
+            for rows in by_check(
+                [difference for difference in found.differences if difference.weight == Weight.CRITICAL]
+            )
+        ),
         why and f"{NO_FAILBACK} {why}",
     )
 
@@ -216,7 +227,7 @@ def _compare(pair: Pair) -> Comparison:
 
 
 def _unread(pair: Pair) -> Iterable[tuple[str, str]]:
-    for name, (part, command) in ((name, it.needs) for name, it in ASPECTS.items() if it.needs):
+    for name, (part, command) in ((name, aspect.needs) for name, aspect in ASPECTS.items() if aspect.needs):
         if getattr(pair.of_master, part) is None or getattr(pair.of_replica, part) is None:
             yield name, f"not all {part} were compared, because {command} is refused (docs/reference/permissions.md)"
 
@@ -228,14 +239,18 @@ def _compare_all(context: CheckContext) -> tuple[list[Comparison], list[Check]]:
     Only the best eligible replica can get critical findings, so the checks fail only if no replica could take over.
     """
     replicas = [
-        it
-        for it in assess_replicas(context.snapshot, context.thresholds.max_lag_bytes)
-        if it.priority != 0 and not is_held(context.snapshot.node(it.address))
+        replica
+        for replica in assess_replicas(context.snapshot, context.thresholds.max_lag_bytes)
+        if replica.priority != 0 and not is_held(context.snapshot.node(replica.address))
     ]
-    compared = {it.address: compare(context.snapshot, it.address) for it in replicas}
-    best = min((compared[it.address] for it in replicas if it.eligible), key=lambda it: it.harm, default=None)
-    found = [check for it in compared.values() for check in _checks(it, it is best)]
-    return [it for it in compared.values() if it.made], found
+    compared = {replica.address: compare(context.snapshot, replica.address) for replica in replicas}
+    best = min(
+        (compared[replica.address] for replica in replicas if replica.eligible),
+        key=lambda comparison: comparison.harm,
+        default=None,
+    )
+    found = [check for comparison in compared.values() for check in _checks(comparison, comparison is best)]
+    return [comparison for comparison in compared.values() if comparison.made], found
 
 
 def _checks(comparison: Comparison, is_best: bool) -> list[Check]:
@@ -260,7 +275,7 @@ def _check_aspect(name: str, context: CheckContext) -> list[Check]:
         return own
     if not made:
         return [not_known("no replica could be compared with the master")]
-    unread = next((why for it in made for check, why in it.unread if check == name), "")
+    unread = next((why for comparison in made for check, why in comparison.unread if check == name), "")
     return [not_known(unread) if unread else ok(ASPECTS[name].alike)]
 
 

@@ -117,7 +117,7 @@ def _keys(pair: Pair) -> Iterator[Difference]:
     ours, theirs = pair.master.replication, pair.replica.replication
     if ours is None or theirs is None or ours.replid != theirs.replid or not theirs.link_up:
         return
-    master, replica = (sum(keys_by_database(it.info).values()) for it in (pair.master, pair.replica))
+    master, replica = (sum(keys_by_database(node.info).values()) for node in (pair.master, pair.replica))
     # The two nodes were not asked at the same instant.
     apart_bytes = abs(ours.offset - theirs.applied_offset)
     found = _find_missing_keys(pair, master - replica, apart_bytes) or _find_extra_keys(
@@ -196,7 +196,7 @@ def _is_same_cache(pair: Pair, surplus_share: float) -> bool:
     """Return whether the master is full and evicts, and the replica is set up alike and can evict its surplus."""
     ours, theirs = pair.master.info, pair.replica.info
     encodings = [pair.values(name) for name in pair.of_master.settings or () if _ENCODING.fullmatch(name)]
-    expiring = sum(int(count) for it in theirs.values() for count in re.findall(r",expires=(\d+)", it))
+    expiring = sum(int(count) for info_value in theirs.values() for count in re.findall(r",expires=(\d+)", info_value))
     return (
         own_memory_bytes(pair.master) > NEARLY_FULL * counter(pair.master, "maxmemory")
         and counter(pair.master, "evicted_keys") > 0
@@ -216,7 +216,7 @@ def _scripts(pair: Pair) -> Iterator[Difference]:
 
     From Redis 7.0 on, scripts are not replicated. Clients that send EVAL do not depend on the script cache.
     """
-    master, replica = (counter(it, "number_of_cached_scripts") for it in (pair.master, pair.replica))
+    master, replica = (counter(node, "number_of_cached_scripts") for node in (pair.master, pair.replica))
     if master > replica and "script|load" in pair.of_master.commands:
         yield Difference(
             DATA,

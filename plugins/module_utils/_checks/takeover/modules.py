@@ -38,7 +38,9 @@ def compare_modules(pair: Pair) -> Iterator[Difference]:
     for name in sorted({*ours, *theirs}):
         weight, consequence = _assess_module(pair, name, ours.get(name), theirs.get(name), {*ours} ^ {*theirs})
         if weight is not None:
-            on_master, on_replica = (f"version {shown(it[name])}" if name in it else "missing" for it in (ours, theirs))
+            on_master, on_replica = (
+                f"version {shown(modules[name])}" if name in modules else "missing" for modules in (ours, theirs)
+            )
             remedy = f"Load the same modules on {pair.replica.address} as on the master (loadmodule)."
             yield Difference(MODULES, weight, f"module {shown(name)}", on_master, on_replica, consequence, remedy)
 

@@ -53,8 +53,8 @@ def compare_replication(pair: Pair) -> Iterator[Difference]:
             shown(serves[1]),
             "before Redis 7.0 it must be yes on both nodes, or the replicas may need a full sync after the switchover",
             " ".join(
-                f"On {it}, for the duration of the switchover: CONFIG SET replica-serve-stale-data yes."
-                for it in strict
+                f"On {address}, for the duration of the switchover: CONFIG SET replica-serve-stale-data yes."
+                for address in strict
             ),
         )
 

@@ -49,7 +49,7 @@ def compare_settings(pair: Pair) -> Iterator[Difference]:
     if is_held(pair.master):
         ours = {name: value for name, value in ours.items() if name not in NEEDED_TO_FOLLOW}
     for name in sorted(name for name, value in ours.items() if theirs.get(name, value) != value):
-        master, replica = (_normalize(name, it) for it in (ours[name], theirs[name]))
+        master, replica = (_normalize(name, value) for value in (ours[name], theirs[name]))
         weight, consequence = _assess_setting(pair, name, master, replica) if master != replica else (None, "")
         if weight is not None:
             found = Difference(
@@ -74,7 +74,7 @@ def _normalize(name: str, value: str) -> str:
 
 
 def _shown_values(name: str, pair: Pair) -> tuple[str, str]:
-    master, replica = (_unfenced(name, it) for it in pair.values(name))
+    master, replica = (_unfenced(name, value) for value in pair.values(name))
     if master.startswith(HIDDEN):
         return "a hidden value", "another" if replica.startswith(HIDDEN) else shown(replica)
     return shown(master), "a hidden value" if replica.startswith(HIDDEN) else shown(replica)
@@ -120,7 +120,7 @@ def _remedy(pair: Pair, name: str) -> str:
     """Explain how to make a setting equal on both nodes, by changing the node that has the worse value."""
     if name in ("port", "tls-port"):
         return f"Enable {name} on both nodes, or set it to 0 on both."
-    master, replica = (_unfenced(name, it) for it in pair.values(name))
+    master, replica = (_unfenced(name, raw_value) for raw_value in pair.values(name))
     if _may_be_wrong_on_either(pair, name):
         return (
             f"Either value may be wrong. CONFIG SET {name} on both nodes to what a replica needs to connect, which may"
@@ -144,7 +144,7 @@ def _remedy(pair: Pair, name: str) -> str:
 
 def _may_be_wrong_on_either(pair: Pair, name: str) -> bool:
     """Return whether copying one node's setting for replication could spread a value that does not work."""
-    master_has, replica_has = (it not in ("", "no") for it in pair.values(name))
+    master_has, replica_has = (value not in ("", "no") for value in pair.values(name))
     is_linked = pair.replica.replication is not None and pair.replica.replication.link_up
     return name in NEEDED_TO_FOLLOW and replica_has and (master_has or not is_linked)
 

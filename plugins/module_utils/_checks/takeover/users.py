@@ -47,7 +47,9 @@ def compare_users(pair: Pair) -> Iterator[Difference]:
         return
     for name in sorted({*ours, *theirs}):
         if ours.get(name) != theirs.get(name):
-            yield from (_difference(pair, name, it) for it in _findings(pair, name, ours.get(name), theirs.get(name)))
+            yield from (
+                _difference(pair, name, found) for found in _findings(pair, name, ours.get(name), theirs.get(name))
+            )
     yield from _compare_roles(pair)
 
 
@@ -58,7 +60,7 @@ def _compare_roles(pair: Pair) -> Iterator[Difference]:
     """
     for name, ours in sorted(pair.of_master.roles.items()):
         theirs = pair.of_replica.roles.get(name, ours)
-        master, replica = (_role_rules(it) for it in (ours, theirs))
+        master, replica = (_role_rules(roles) for roles in (ours, theirs))
         if master != replica:
             remedy = (
                 f"On {pair.replica.address}: give the role {shown(name)} the rules that ACL LIST shows on the master,"
@@ -91,7 +93,9 @@ def _difference(pair: Pair, name: str, finding: Finding) -> Difference:
     # A user without a connection may belong to an application that connects for each request.
     weight = Weight.CRITICAL
     if not less:
-        denies = what == "commands" and any(f"-{it}" in set(replica.split()) - set(master.split()) for it in _HARDENING)
+        denies = what == "commands" and any(
+            f"-{command}" in set(replica.split()) - set(master.split()) for command in _HARDENING
+        )
         effect = "could not use a command that nobody has called" if denies else "might have more access than now"
         weight, consequence = Weight.SLIGHT, f"that user {effect}"
     elif connections:
@@ -118,7 +122,7 @@ def is_agent(name: str, master: NodeView, profile: Profile) -> bool:
     if user is None or clients is None or user.more:
         return False
     grants = _granted(user.commands)
-    only_monitors = bool(grants) and all({it, it.partition("|")[0]} & _MONITORING_RULES for it in grants)
+    only_monitors = bool(grants) and all({grant, grant.partition("|")[0]} & _MONITORING_RULES for grant in grants)
     may_use_keys = bool(user.keys) and not only_monitors
     may_use_channels = user.channels != frozenset() and not _PUBSUB_RULES.isdisjoint(user.commands)
     if may_use_keys or may_use_channels:
@@ -138,7 +142,7 @@ def _how_to_save_users(pair: Pair) -> str:
 
 def _findings(pair: Pair, name: str, master: User | None, replica: User | None) -> Iterator[Finding]:
     if master is None or replica is None or not (master.enabled and replica.enabled):
-        here, there = (("on" if it.enabled else "off") if it else "missing" for it in (master, replica))
+        here, there = (("on" if user.enabled else "off") if user else "missing" for user in (master, replica))
         if "on" in (here, there):
             yield here == "on", "", here, there
         return
@@ -148,10 +152,10 @@ def _findings(pair: Pair, name: str, master: User | None, replica: User | None) 
     subscribes = pair.of_master.clients is not None and name in pair.of_master.clients.subscribers
     # From Redis 7.0 on, users get no channels by default. Across versions, compare them only for subscribers.
     if pair.same_series or subscribes:
-        ours, theirs = (frozenset({"&*"}) if it.channels is None else it.channels for it in (master, replica))
+        ours, theirs = (frozenset({"&*"}) if user.channels is None else user.channels for user in (master, replica))
         yield from _patterns("channels", ours, theirs, "&*")
     yield from _commands(pair, master.commands, replica.commands)
-    master, replica = (it._replace(more=frozenset(map(_sort_selector, it.more))) for it in (master, replica))
+    master, replica = (user._replace(more=frozenset(map(_sort_selector, user.more))) for user in (master, replica))
     if master.more != replica.more:
         yield (
             not _allows_everything(replica) and _other_rules_permit_less(master, replica),
@@ -173,7 +177,9 @@ def _passwords(name: str, master: frozenset[str] | None, replica: frozenset[str]
 
 def _patterns(what: str, master: frozenset[str], replica: frozenset[str], everything: str) -> Iterator[Finding]:
     if master != replica:
-        covered = everything in replica or all(any(_covers(it, wanted) for it in replica) for wanted in master)
+        covered = everything in replica or all(
+            any(_covers(pattern, wanted) for pattern in replica) for wanted in master
+        )
         yield not covered, what, _listed(master), _listed(replica)
 
 
@@ -198,7 +204,7 @@ def _commands(pair: Pair, master: tuple[str, ...], replica: tuple[str, ...]) -> 
     if ours != theirs and comparable:
         # A busy master may not have run a command yet, so only the usual hardening counts as harmless.
         unused = {f"-{name}" for name in _HARDENING - pair.of_master.commands} if pair.of_master.commands else set()
-        is_enough = _permits_as_much(master, tuple(it for it in replica if it not in unused))
+        is_enough = _permits_as_much(master, tuple(rule for rule in replica if rule not in unused))
         yield not is_enough, "commands", shown(" ".join(master)), shown(" ".join(replica))
 
 
@@ -268,7 +274,7 @@ def _other_rules_permit_less(master: User, replica: User) -> bool:
 
     An extra selector only adds permissions, but an extra rule that we do not recognize may remove some.
     """
-    return bool(master.more - replica.more) or any(not it.startswith("(") for it in replica.more - master.more)
+    return bool(master.more - replica.more) or any(not rule.startswith("(") for rule in replica.more - master.more)
 
 
 def _listed(rules: Iterable[str]) -> str:

@@ -78,7 +78,7 @@ def flow(registered: Result) -> dict[str, Any]:
 def _left_to_the_module(results: TaskResults) -> list[str]:
     """Return a warning for each failure of the pre-check that did not count, because the master has stayed."""
     failed = results.before.unwaived(waivers_for_a_move(results.before, results.precheck_waivers))
-    return [str(warning(f"a switchover would be refused: {it.detail} (check {it.name})")) for it in failed]
+    return [str(warning(f"a switchover would be refused: {check.detail} (check {check.name})")) for check in failed]
 
 
 def _module_warnings(results: TaskResults) -> list[str]:
@@ -109,7 +109,9 @@ def _postcheck_verdict(results: TaskResults) -> dict[str, Any]:
     health = results.postcheck.raw
     if "checks" in health and not results.is_verbose:
         warned = {check.name for check in _precheck_warnings(results)}
-        news = [it for it in health["checks"] if not (it["status"] == WARNING and it.get("caused_by") in warned)]
+        news = [
+            check for check in health["checks"] if not (check["status"] == WARNING and check.get("caused_by") in warned)
+        ]
         health = {**health, "checks": news}
     return postcheck(health, options, results.wait.raw, results.marker, results.is_verbose)
 
