@@ -107,7 +107,8 @@ def unmasked(baseline: Baseline, snapshot: Snapshot) -> Baseline:
     master = baseline.master
     if master is not None and is_masked(master.host):
         master = next((node.address for node in nodes if node.was_master), None)
-        unread += [] if master else ["the baseline's master"]
+        if not master:
+            unread.append("the baseline's master")
     return replace(baseline, nodes=tuple(nodes), master=master, unread=tuple(unread))
 
 

@@ -107,20 +107,21 @@ def _spoiled_passwords(context: CheckContext) -> list[Check]:
 
 
 def _included_twice(context: CheckContext) -> list[Check]:
-    return [
-        _failing_start(
-            context,
-            "included_users",
-            f"{node.address} has {directive} lines in the included file {joined(files)}: a CONFIG REWRITE, as in a"
-            f" switchover or failover, repeats them in {node.info.get('config_file')}, and then the node cannot start",
-            f"On every node, delete the {directive} lines from the included files and send "
-            f"{how_to_rewrite(*context.nodes)}, which writes them to the main file."
-            + " Or keep them in an aclfile."
-            * (directive == "user"),
-        ).about(node.address)
-        for node in context.nodes
-        for directive, files in included_twice(node).items()
-    ]
+    checks = []
+    for node in context.nodes:
+        for directive, files in included_twice(node).items():
+            detail = (
+                f"{node.address} has {directive} lines in the included file {joined(files)}: a CONFIG REWRITE, as in a"
+                f" switchover or failover, repeats them in {node.info.get('config_file')}, and then the node cannot start"
+            )
+            remedy = (
+                f"On every node, delete the {directive} lines from the included files and send "
+                f"{how_to_rewrite(*context.nodes)}, which writes them to the main file."
+            )
+            if directive == "user":
+                remedy += " Or keep them in an aclfile."
+            checks.append(_failing_start(context, "included_users", detail, remedy).about(node.address))
+    return checks
 
 
 @CheckSpec(

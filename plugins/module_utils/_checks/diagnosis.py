@@ -214,7 +214,9 @@ def diagnosed(snapshot: Snapshot, error: FailoverError, request: Request | None 
     message, remedy = error.message, error.remedy
     reasons = error.seen.get("reasons") or [{"detail": message, "servers": ()}]
     if found.explains(error.code):
-        message, remedy = reasons[0]["detail"], Remedy(found.remedy, GO_UNCHECKED * (GO_UNCHECKED in remedy))
+        message = reasons[0]["detail"]
+        go_unchecked = GO_UNCHECKED if GO_UNCHECKED in remedy else ""
+        remedy = Remedy(found.remedy, go_unchecked)
     servers = reasons[0]["servers"] if message == reasons[0]["detail"] else ()
     return RefusedError(error.code, _with_headline(snapshot, found, message, servers), remedy, error.phase, error.seen)
 

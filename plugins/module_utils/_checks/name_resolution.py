@@ -25,7 +25,7 @@ def resolve_first(views: Collection[SentinelView], missed: Iterable[Address], ot
     if not names:
         return otherwise
     has_setting = any(view.version >= FIRST_WITH_RESOLVE_HOSTNAMES for view in views)
-    send = ", and send it SENTINEL CONFIG SET resolve-hostnames yes" * has_setting
+    send = ", and send it SENTINEL CONFIG SET resolve-hostnames yes" if has_setting else ""
     return (
         f"Sentinel {joined(view.address for view in views)} may be unable to resolve {joined(names)}. Check that on its"
         f" host (getent hosts NAME){send}. Then wait ten seconds. If that is not the cause: {otherwise}"

@@ -80,10 +80,16 @@ def check_node_permissions(context: CheckContext) -> list[Check]:
         elif refused:
             denied = any(text.startswith("NOPERM") for text in refused.values())
             why = "; ".join(f"{name}: {text}" for name, text in refused.items())
+            if is_master:
+                noun = "the master"
+            elif node.is_master:
+                noun = "node"
+            else:
+                noun = "replica"
             checks.append(
                 finding(
                     CRITICAL if is_master else WARNING,
-                    f"{'the master' if is_master else 'node' if node.is_master else 'replica'} {node.address} refuses {joined(refused)} ({why})",
+                    f"{noun} {node.address} refuses {joined(refused)} ({why})",
                     "Give the collection's user these permissions on every node (docs/reference/permissions.md)."
                     if denied
                     else RENAMED_REMEDY,

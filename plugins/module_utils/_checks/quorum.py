@@ -103,7 +103,7 @@ def _why_no_quorum(snapshot: Snapshot, view: SentinelView) -> str:
     network = (
         "Every Sentinel answers this run, so check the network between them, and their passwords (sentinel-user,"
         " sentinel-pass)."
-        + " Before Redis 7.0, a Sentinel connects from the first address of its bind, so 127.0.0.1 must not come first."
-        * is_old
     )
+    if is_old:
+        network += " Before Redis 7.0, a Sentinel connects from the first address of its bind, so 127.0.0.1 must not come first."
     return resolve_first([view], missed_peers(snapshot, view), network)

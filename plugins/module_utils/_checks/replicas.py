@@ -44,12 +44,15 @@ def how_to_resolve(snapshot: Snapshot, replicas: Collection[Address]) -> str:
     if not named:
         return ""
     has_setting = any(view.version >= FIRST_WITH_RESOLVE_HOSTNAMES for view in snapshot.monitoring_sentinels)
-    send = ", and send every Sentinel SENTINEL CONFIG SET resolve-hostnames yes" * has_setting
+    send = ", and send every Sentinel SENTINEL CONFIG SET resolve-hostnames yes" if has_setting else ""
     may_hide = any(not node.reachable or node.info.get("replica_announced") == "0" for node in unlisted)
-    return (
+    remedy = (
         "Sentinel ignores a replica that announces a host name, unless it resolves that name. Check that the Sentinels'"
         f" hosts can resolve {joined(dict.fromkeys(node.address.host for node in named))}{send}. Then wait ten seconds."
-    ) + " It also hides a replica that has replica-announced no." * may_hide
+    )
+    if may_hide:
+        remedy += " It also hides a replica that has replica-announced no."
+    return remedy
 
 
 def check_replicas_exist(snapshot: Snapshot) -> list[Check]:

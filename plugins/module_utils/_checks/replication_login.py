@@ -87,11 +87,11 @@ def _login_check(snapshot: Snapshot, follower: Address, texts: Mapping[Address, 
     without = node is not None and node.master_auth_set is False
     lacks = "because it has no masterauth" if without else "with its own masteruser and masterauth"
     errors = joined_by_fault(f"{leader}: {text}" for leader, text in texts.items())
-    return refusal(
-        "replication_login",
-        f"{follower} ({part}) would fail to replicate from a new master {lacks} ({errors})",
+    detail = f"{follower} ({part}) would fail to replicate from a new master {lacks} ({errors})"
+    remedy = (
         "On every node, including the master, CONFIG SET masterauth (and masteruser) to the login that the nodes"
         f" accept for replication, and {how_to_save(*snapshot.nodes)}."
-        + " Where a command is denied, allow it with ACL SETUSER."
-        * any(isinstance(text, DeniedCommands) for text in texts.values()),
     )
+    if any(isinstance(text, DeniedCommands) for text in texts.values()):
+        remedy += " Where a command is denied, allow it with ACL SETUSER."
+    return refusal("replication_login", detail, remedy)

@@ -96,7 +96,7 @@ def login_remedy(snapshot: Snapshot) -> str:
     """Explain how to give the Sentinels the password that the nodes accept."""
     name = snapshot.master_name
     is_old = any(view.version < FIRST_TO_RECONNECT for view in snapshot.monitoring_sentinels)
-    reconnect = " Then restart them one at a time: before Redis 7.0 they do not log in again." * is_old
+    reconnect = " Then restart them one at a time: before Redis 7.0 they do not log in again." if is_old else ""
     return (
         f"Most likely Sentinel's password is missing or outdated. Send SENTINEL SET {name} auth-pass PASSWORD to "
         f"every Sentinel, with the password that the nodes accept now.{reconnect} With an ACL user, also check "

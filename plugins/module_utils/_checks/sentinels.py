@@ -100,14 +100,12 @@ def _check_enough_reachable(snapshot: Snapshot, min_sentinels: int | None) -> li
         ]
     if missing and all(view.error_code != "unreachable" or view.replaced for view in missing):
         return reasons
-    return [
-        refusal(
-            "sentinels_missing",
-            f"{answering} of the {known} known Sentinels answer, {wanted} are required; "
-            + joined_by_fault(reason.detail for reason in reasons),
-            _remedy_for_missing(snapshot, missing) + f" {ANNOUNCE_SENTINEL}" * _is_any_only_heard(snapshot, missing),
-        )
-    ]
+    faults = joined_by_fault(reason.detail for reason in reasons)
+    detail = f"{answering} of the {known} known Sentinels answer, {wanted} are required; {faults}"
+    remedy = _remedy_for_missing(snapshot, missing)
+    if _is_any_only_heard(snapshot, missing):
+        remedy += f" {ANNOUNCE_SENTINEL}"
+    return [refusal("sentinels_missing", detail, remedy)]
 
 
 def _is_any_only_heard(snapshot: Snapshot, missing: list[SentinelView]) -> bool:
@@ -124,7 +122,7 @@ def _remedy_for_missing(snapshot: Snapshot, missing: list[SentinelView]) -> str:
     stalled = [view for view in missing if view.error_kind == ErrorKind.NO_REPLY]
     answering = len(snapshot.reachable_sentinels)
     # Without a majority, the next run would only be refused for another reason.
-    accept = f" To accept that fewer answer, set min_sentinels={answering}." * (answering > len(missing))
+    accept = f" To accept that fewer answer, set min_sentinels={answering}." if answering > len(missing) else ""
     if stalled == missing:
         return STALLED_SENTINEL + accept
     peers = (row for view in snapshot.monitoring_sentinels for row in view.peers)

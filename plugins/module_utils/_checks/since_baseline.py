@@ -241,17 +241,19 @@ def check_priorities_restored(context: CheckContext) -> list[Check]:
             changed.append((node.address, then, now))
     if not changed:
         return [ok("no replica-priority was seen to differ from the baseline, apart from cordons and temporary values")]
-    return [
-        finding(
-            WARNING,
-            f"{address} has replica-priority {_shown_priority(now)}, in the baseline it had {_shown_priority(then)}",
+    checks = []
+    for address, then, now in changed:
+        detail = (
+            f"{address} has replica-priority {_shown_priority(now)}, in the baseline it had {_shown_priority(then)}"
+        )
+        remedy = (
             f"If that was not intended, send it CONFIG SET replica-priority {plain_priority(then)},"
             f" and {how_to_save(context.snapshot.node(address))}."
-            + " That lifts its cordon, so cordon it again."
-            * is_cordon(now),
-        ).about(address)
-        for address, then, now in changed
-    ]
+        )
+        if is_cordon(now):
+            remedy += " That lifts its cordon, so cordon it again."
+        checks.append(finding(WARNING, detail, remedy).about(address))
+    return checks
 
 
 def _shown_priority(priority: int) -> str:

@@ -96,14 +96,17 @@ def _of_nodes(
     # A node that replaces a dead master has neither that one nor itself as a replica.
     left = max(0, len(own_nodes(snapshot)) - 2)
     for node in own:
-        found[str(node.address)]["writes_after_failover"] = ["writes_after_failover"] * (wanted_replicas(node) <= left)
+        takes_writes = wanted_replicas(node) <= left
+        found[str(node.address)]["writes_after_failover"] = ["writes_after_failover"] if takes_writes else []
     return found, called
 
 
 def _use(pool: ConnectionPool, address: Address, with_clients: bool) -> _Use:
-    questions: list[tuple[object, ...]] = [("CLIENT", "ID"), ("CLIENT", "LIST")]
+    questions: list[tuple[object, ...]] = [("INFO", "commandstats")]
+    if with_clients:
+        questions += [("CLIENT", "ID"), ("CLIENT", "LIST")]
     with closing(pool.node(address)) as client:
-        replies = client.query_many([("INFO", "commandstats"), *questions * with_clients], keep_errors=True)
+        replies = client.query_many(questions, keep_errors=True)
     statistics, own_id, listed = (*replies, None, None)[:3]
     rows = parse_client_list(listed) if isinstance(listed, str) else ()
     clients = [row for row in rows if row.is_application and row.id != own_id]
@@ -120,14 +123,14 @@ def _of_node(pool: ConnectionPool, node: NodeView, called: Iterable[str], client
         socket, bind, rows = client.query_many(questions, keep_errors=True)
         users = read_users(client, node)
     found = {
-        "appendonly": ["appendonly"] * (node.info.get("aof_enabled") == "1"),
-        "config_file": ["config_file"] * bool(node.info.get("config_file")),
-        "priority": ["priority"] * (node.number("replica-priority") != 0),
+        "appendonly": ["appendonly"] if node.info.get("aof_enabled") == "1" else [],
+        "config_file": ["config_file"] if node.info.get("config_file") else [],
+        "priority": ["priority"] if node.number("replica-priority") != 0 else [],
         "connected_users": sorted({row.user for row in clients}),
         "socket_users": sorted({row.user for row in clients if "U" in row.flags}),
     }
     if "save" in node.config:
-        found["save"] = ["save"] * bool(node.config["save"])
+        found["save"] = ["save"] if node.config["save"] else []
     if isinstance(socket, list):
         found["unixsocket"] = [str(path) for path in socket[1:] if path]
     if isinstance(bind, list):

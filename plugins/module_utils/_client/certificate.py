@@ -27,7 +27,9 @@ def parse_expiry(der: bytes, now_s: float) -> Expiry | None:
             body for tag, body in _elements(signed) if tag != _VERSION_TAG
         )
         tag, digits = _elements(validity)[1]
-        century = "" if tag != _UTC_TIME_TAG else "20" if digits < b"50" else "19"
+        century = ""
+        if tag == _UTC_TIME_TAG:
+            century = "20" if digits < b"50" else "19"
         at = datetime.strptime(century + digits.decode(), "%Y%m%d%H%M%SZ").replace(tzinfo=timezone.utc)
     except (IndexError, ValueError):
         return None

@@ -548,9 +548,11 @@ def _addresses(sentinels: Iterable[SentinelView], nodes: Iterable[NodeView]) -> 
         found |= {view.address, *(entry.address for entry in view.replicas), *(entry.address for entry in view.peers)}
         found |= {entry.master for entry in view.replicas if entry.master.port}
         found |= {entry.address for entry in view.masters}
-        found |= {view.current} if view.current else set()
+        if view.current:
+            found.add(view.current)
     for node in nodes:
         if node.replication is not None:
             found |= {attached.address for attached in node.replication.attached}
-            found |= {node.replication.master} if node.replication.master else set()
+            if node.replication.master:
+                found.add(node.replication.master)
     return found

@@ -76,7 +76,9 @@ def _users_of_peers(client: Client, log: Any, setting: Any) -> list[str]:
         return sorted(named)
     # A Sentinel whose login has failed is the user default, who may not be allowed to name a connection.
     unnamed = {row.user for row in rows if row.command in _COMMANDS_OF_PEERS}
-    return ["default" if unnamed == {"default"} else meant] if meant else []
+    if not meant:
+        return []
+    return ["default" if unnamed == {"default"} else meant]
 
 
 def _is_recent_refusal(entry: dict[str, str]) -> bool:

@@ -42,7 +42,8 @@ def list_promotion_blockers(context: CheckContext) -> list[dict[str, str]]:
             if code in HARMS_AS_MASTER
         ]
         checks += compare(snapshot, address).obstacles()
-        checks += [would_refuse_writes(snapshot, [short])] if (short := too_few_after(snapshot, address)) else []
+        if short := too_few_after(snapshot, address):
+            checks.append(would_refuse_writes(snapshot, [short]))
         rows += [
             {
                 "address": str(address),

@@ -128,7 +128,8 @@ def _forecast(context: CheckContext) -> Forecast:
     if plan.action == Action.MOVE:
         is_stopped = isinstance(after_probes(plan, context), RefusedError)
         would = f"move the master to {plan.new_master}, with strategy {plan.strategy}"
-        would += ", once that node has written its append-only file" * plan.awaits_aof
+        if plan.awaits_aof:
+            would += ", once that node has written its append-only file"
         return Forecast(would, plan.strategy, stopped_by_probes=is_stopped)
     would = f"{_FIRST_STEPS.get(plan.action, 'make repairs')} first: {'; '.join(plan.notes)}"
     return Forecast(would, plan.strategy, is_preliminary=True)

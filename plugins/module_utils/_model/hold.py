@@ -57,7 +57,9 @@ class Hold:
     @property
     def marker(self) -> str:
         """Encode the node's original settings as a ``masteruser`` that cannot log in, which blocks replication."""
-        priority = "" if self.priority is None else f"{self.priority}{'u' if self.is_undecided else ''}"
+        priority = ""
+        if self.priority is not None:
+            priority = f"{self.priority}u" if self.is_undecided else f"{self.priority}"
         return f"{HOLD_PREFIX}{HOLD_FORMAT}:{priority}:{self.user}"
 
 

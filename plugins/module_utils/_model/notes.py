@@ -82,7 +82,7 @@ def roles_not_saved(errors: Mapping[Address, str]) -> str:
     nodes_by_error: dict[str, list[str]] = {}
     for address, error in sorted(errors.items()):
         is_hidden = error.lower().endswith(_HIDDEN_BY_LOGGING)
-        hint = "; the log has the real cause, such as a read-only file or a full disk" * is_hidden
+        hint = "; the log has the real cause, such as a read-only file or a full disk" if is_hidden else ""
         nodes_by_error.setdefault(error + hint, []).append(str(address))
     where = " and on ".join(f"{', '.join(nodes)} ({error})" for error, nodes in nodes_by_error.items())
     roles = "its old role" if len(errors) == 1 else "their old roles"

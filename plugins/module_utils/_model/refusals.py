@@ -16,6 +16,7 @@ from dataclasses import dataclass, field
 
 from .libraries import ACTIVE_S
 from .replies import ClientRow
+from .wording import counted
 
 REFUSED_CLIENTS = "refused_clients"
 """The name of the check that reports such clients."""
@@ -78,7 +79,9 @@ def parse_refusals(info: Mapping[str, str]) -> Refusals:
     for key, value in info.items():
         name = key.removeprefix("cmdstat_")
         if name != key:
-            commands[name] = _count(value, "rejected_calls") + (name in MAY_WRITE) * _count(value, "failed_calls")
+            commands[name] = _count(value, "rejected_calls")
+            if name in MAY_WRITE:
+                commands[name] += _count(value, "failed_calls")
     accepted, offset = info.get("total_connections_received", ""), info.get("master_repl_offset", "")
     return Refusals(
         writes=_count(info.get("errorstat_READONLY", ""), "count") if "total_error_replies" in info else None,
@@ -134,6 +137,6 @@ def clients_in_words(rows: Collection[ClientRow]) -> str:
     Behind a proxy the host is that of the proxy.
     """
     places = Counter(row.host + (f" ({row.name[:60]})" if row.name else "") for row in rows)
-    named = [f"{count} connection{'s' * (count > 1)} from {place}" for place, count in places.most_common(5)]
+    named = [f"{counted(count, 'connection')} from {place}" for place, count in places.most_common(5)]
     rest = sum(count for _place, count in places.most_common()[5:])
-    return ", ".join(named) + (f" and {rest} more connection{'s' * (rest > 1)}" if rest else "")
+    return ", ".join(named) + (f" and {counted(rest, 'more connection')}" if rest else "")

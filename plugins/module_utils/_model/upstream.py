@@ -135,7 +135,8 @@ def _find_by_sentinels(snapshot: Snapshot) -> dict[Address, Address]:
     if master.reachable or (unlinked and not _have_one_history(replicas)):
         replicas = unlinked
     known = [node for node in snapshot.nodes if snapshot.same(_configured_master(snapshot, node), master.address)]
-    known += [] if master.was_never_followed else [master]
+    if not master.was_never_followed:
+        known.append(master)
     replicas = [node for node in replicas if not known or any(_have_one_history([node, member]) for member in known)]
     # Replicas that restarted from append-only files share no history, but still use the same name.
     if _have_one_history(replicas) or len({_configured_master(snapshot, node) for node in replicas}) == 1:

@@ -117,7 +117,8 @@ def skipped_commands(replica: Server, master: Server, in_use: Collection[str]) -
         return []
     found = []
     if replica.version < (6, 2, 0):
-        found += ["SET with an expiry"] if master.version >= (7, 0, 0) else []
+        if master.version >= (7, 0, 0):
+            found.append("SET with an expiry")
         found += [name.upper() for name in _NEW_IN_6_2 if name in in_use]
     sends_hsetex = master.product == "redis" and master.version >= (8, 0, 4)
     knows_hsetex = replica.version >= ((8, 0, 0) if replica.product == "redis" else (9, 0, 0))

@@ -254,9 +254,10 @@ def outside_network_check(snapshot: Snapshot) -> Check:
     given = snapshot.connection.get("address_map", "").split(",")
     kept = [entry for entry in given if entry and entry.partition("=")[0] not in keys]
     entries = ",".join([*kept, *(f"{key}=HOST:PORT" for key in keys)])
+    noun = "nodes" if len(nodes) > 1 else "node"
     return finding(
         CRITICAL,
-        f"Sentinel reaches the node{'s' * (len(nodes) > 1)} {joined(node.address for node in nodes)},"
+        f"Sentinel reaches the {noun} {joined(node.address for node in nodes)},"
         f" but this host does not ({nodes[0].error})",
         f"Run from a host in their network {DELEGATE}. Or publish each server's port, and fill in where this host"
         f" reaches it: address_map={entries}",

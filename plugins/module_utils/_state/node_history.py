@@ -90,7 +90,10 @@ def removed_key_count(master: NodeView) -> int:
     The server also counts commands replayed from an append-only file as changes.
     """
     has_deleted = has_run(master, DELETING_COMMANDS) or not holds_data(master)
-    return _sum_counters(master, "expired_keys", "evicted_keys", *["rdb_changes_since_last_save"] * has_deleted)
+    counters = ["expired_keys", "evicted_keys"]
+    if has_deleted:
+        counters.append("rdb_changes_since_last_save")
+    return _sum_counters(master, *counters)
 
 
 def changed_key_count(master: NodeView) -> int:

@@ -304,7 +304,7 @@ def _unreachable_state(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -
         node = replace(node, error="the connection is closed before the TLS handshake ends", error_code="unreachable")
     if node.error_code not in ("", "unreachable") or node.error_kind == ErrorKind.PROTECTED_MODE:
         return NodeState(node.address, Condition.NO_ACCESS, f"{DENIES_ACCESS}{node.error}")
-    loading = "; it was last seen loading its data" * was_last_seen_loading(snapshot, node.address)
+    loading = "; it was last seen loading its data" if was_last_seen_loading(snapshot, node.address) else ""
     if not witness:
         since_ms = silence_ms(snapshot, node.address) or 0
         since = f", and no Sentinel that answers has reached it for {since_ms // 1000} s" if since_ms >= 1000 else ""

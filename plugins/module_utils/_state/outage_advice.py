@@ -33,7 +33,7 @@ def outage_remedy(snapshot: Snapshot, outage: Outage) -> str:
     """Return the next step for an operator who has not run ``recover`` yet, followed by that command."""
     recover = recover_command(snapshot)
     if outage.step == Step.START_MASTER:
-        hurry = "Hurry, because Sentinel may promote a replica." * outage.may_be_replaced_soon
+        hurry = "Hurry, because Sentinel may promote a replica." if outage.may_be_replaced_soon else ""
         start = how_to_start_master(snapshot, outage)
         then = (
             "Then run this at once, before Sentinel can promote a stale replica:" if outage.can_elect else "Then run:"

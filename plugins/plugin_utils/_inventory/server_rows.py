@@ -44,6 +44,13 @@ def server_rows(deployment: str, snapshots: Mapping[str, Snapshot], options: Con
     return [{name: value for name, value in row.items() if name not in ("key", "concerned")} for row in rows.values()]
 
 
+def _role(snapshot: Snapshot, node: NodeView, master: Address | None) -> str | None:
+    """Return the node's role according to the Sentinels; ``None`` if they agree on no ``master``."""
+    if master is None:
+        return None
+    return MASTER if snapshot.same(node.address, master) else REPLICA
+
+
 def _node_rows(snapshot: Snapshot, options: ConnectionOptions) -> Iterable[ServerRow]:
     master = votes(snapshot).master
     for node in own_nodes(snapshot):
@@ -52,7 +59,7 @@ def _node_rows(snapshot: Snapshot, options: ConnectionOptions) -> Iterable[Serve
             **_location(node.address, snapshot, options),
             "key": str(snapshot.identity(node.address)),
             "concerned": True,
-            "role": None if master is None else MASTER if snapshot.same(node.address, master) else REPLICA,
+            "role": _role(snapshot, node, master),
             "role_reported": node.role.role if node.role else None,
             "product": node.product or None,
             "version": _version(node),

@@ -229,7 +229,11 @@ def by_cause(moves: Iterable[Move]) -> list[Move]:
 
 def failure_texts(moves: Iterable[Move]) -> list[str]:
     """Return what a role's final error says about these failed masters."""
-    return [f"{move.name}: {move.problem} {move.remedy * move.is_plain_refusal}".strip() for move in by_cause(moves)]
+    texts = []
+    for move in by_cause(moves):
+        remedy = move.remedy if move.is_plain_refusal else ""
+        texts.append(f"{move.name}: {move.problem} {remedy}".strip())
+    return texts
 
 
 def loss_warning(names: Iterable[str]) -> str:
@@ -252,9 +256,16 @@ def cost(moves: Sequence[Move], is_open_ended: bool = False, has_other_risks: bo
         unproved = is_open_ended or any(
             move.outcome in ("unknown", "incomplete") and not move.lossless for move in moves
         )
-        scope = " in the switchovers that reported success" if unproved else " in the switchovers" * has_other_risks
+        if unproved:
+            scope = " in the switchovers that reported success"
+        elif has_other_risks:
+            scope = " in the switchovers"
+        else:
+            scope = ""
         sentences.append(f"No acknowledged write was lost{scope}.")
-    return [*sentences, *([f"The longest write pause was {max(gaps_ms):g} ms."] if gaps_ms else [])]
+    if gaps_ms:
+        sentences.append(f"The longest write pause was {max(gaps_ms):g} ms.")
+    return sentences
 
 
 def shared_notes(moves: Sequence[Move]) -> list[str]:

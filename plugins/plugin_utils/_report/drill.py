@@ -68,8 +68,14 @@ def read_drill(result: Mapping[str, Any], run: ParsedRun) -> DrillPage:
     """
     drill = parse(Drill, result, clean, msg=clean(result.get("msg"), 1200))
     stays_away = drill.given_back is False
+    if not drill.proven:
+        tone = BAD
+    elif stays_away:
+        tone = ATTENTION
+    else:
+        tone = GOOD
     return DrillPage(
-        tone=BAD if not drill.proven else ATTENTION if stays_away else GOOD,
+        tone=tone,
         word="Proven" if drill.proven else "Not proven",
         symbol="incomplete" if not drill.proven or stays_away else "switched",
         headline=_headline(run.name or "the master", drill),

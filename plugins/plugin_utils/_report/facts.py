@@ -126,7 +126,12 @@ def _checks(label: str, health: Health) -> Fact | None:
         f"{waived} waived" if waived else "",
         f"{health.unchecked} not checked" if health.unchecked else "",
     ]
-    tone = ATTENTION if failed or warned else NEUTRAL if waived else GOOD
+    if failed or warned:
+        tone = ATTENTION
+    elif waived:
+        tone = NEUTRAL
+    else:
+        tone = GOOD
     exceptions = ", ".join(filter(None, parts))
     if not exceptions:
         return Fact(label, f"all {passed} passed", "", tone)

@@ -458,14 +458,17 @@ def _node_tracks(run: ParsedRun) -> dict[str, _Track]:
     for address in (run.old_master, heir, run.new_master, *others):
         if not address or address in tracks:
             continue
+        moved_here = run.moved and address == run.new_master
         if address == run.old_master:
             role = "master before"
             state = REPLICA if run.plan.action == "finish" else MASTER
+        elif moved_here:
+            role, state = "master after", REPLICA
+        elif address == heir:
+            role, state = "meant to be master", REPLICA
         else:
-            moved_here = run.moved and address == run.new_master
-            role = "master after" if moved_here else "meant to be master" if address == heir else "replica"
-            state = REPLICA
-        if address in excused and not (run.moved and address == run.new_master):
+            role, state = "replica", REPLICA
+        if address in excused and not moved_here:
             state = DOWN
         tracks[address] = _Track("node", role, [(0.0, state)])
     return tracks

@@ -135,7 +135,9 @@ def _todos(run: ParsedRun) -> tuple[Todo, ...]:
         todos += [Todo(check.detail or check.name, check.remedy) for check in run.before.problems]
     found = [Todo(check.detail or check.name, check.remedy) for check in run.after.of_status(CRITICAL, WARNING)]
     told_above = run.outcome != Outcome.INCOMPLETE or (run.error == "postcheck_failed" and run.after.problems)
-    own = [Todo("" if told_above else run.msg, run.remedy)] if run.remedy and not run.seen.reasons else []
+    own = []
+    if run.remedy and not run.seen.reasons:
+        own.append(Todo("" if told_above else run.msg, run.remedy))
     # After this error, the last copy of the data has to be saved before anything else is fixed.
     todos += own + found if run.error == "new_master_restarted" else found + own
     if run.after.why_unchecked:
@@ -151,8 +153,11 @@ def _steps(run: ParsedRun) -> tuple[StepTaken, ...]:
     taken = []
     for name, took_ms in run.phases:
         step = steps.get(name)
-        felt = step is not None and step.effect != _NO_EFFECT and (fenced or step in (JOIN, FINISH))
-        purpose, clients = (step.purpose, step.effect if felt else "") if step is not None else ("", "")
+        purpose, clients = "", ""
+        if step is not None:
+            purpose = step.purpose
+            is_felt = step.effect != _NO_EFFECT and (fenced or step in (JOIN, FINISH))
+            clients = step.effect if is_felt else ""
         taken.append(StepTaken(name.replace("_", " "), purpose, clients, duration(took_ms)))
     return tuple(taken)
 

@@ -72,7 +72,10 @@ def _ready_line(found: Result) -> str:
 
 
 def _apart_from(waived: Sequence[str]) -> str:
-    return f", apart from the waived check{'s' * (len(waived) > 1)} {', '.join(waived)}" if waived else ""
+    if not waived:
+        return ""
+    noun = "checks" if len(waived) > 1 else "check"
+    return f", apart from the waived {noun} {', '.join(waived)}"
 
 
 def precheck_artifacts(health: Health, options: Result) -> dict[str, Any]:
@@ -110,7 +113,7 @@ def postcheck(
     if "checks" not in health:
         return {"lines": [], "failure": f"The post-check gave no result: {health.get('msg') or NOT_KNOWN_WHY}"}
     waited = (
-        {**check, "caused_by": "nodes_reachable" * (DENIES_ACCESS in check["detail"])}
+        {**check, "caused_by": "nodes_reachable" if DENIES_ACCESS in check["detail"] else ""}
         for check in wait.get("unsettled") or ()
     )
     checks = [*waited, *_marker_checks(unless_skipped(marker)), *health["checks"]]
@@ -145,5 +148,5 @@ def _verdict(checks: Sequence[Result], waivers: Sequence[str], verdict: str, is_
     else:
         steps = steps_of(first.remedy, first.remedy_commands)
         lines = [f"{verdict}: {first.detail.rstrip('.')} (check {first.name})."]
-        lines += ["  " * is_command + part for part, is_command in steps]
+        lines += [f"  {part}" if is_command else part for part, is_command in steps]
     return {"lines": [], "failure": "\n".join(lines)}

@@ -200,8 +200,11 @@ def workflow_advice(recoveries: Sequence[Result], is_again: bool = False) -> str
         return ""
     choices = (" ".join(f"{name}={value}" for name, value in recovery.items()) for recovery in recoveries if recovery)
     answers = " or with ".join(dict.fromkeys(choices))
+    launch = "In AWX, launch the workflow Sentinel recovery"
+    if is_again:
+        launch += " again"
     # No punctuation follows an answer, because it would be copied with the value.
-    return f"In AWX, launch the workflow Sentinel recovery{' again' * is_again}{f' with {answers}' if answers else '.'}"
+    return f"{launch} with {answers}" if answers else f"{launch}."
 
 
 def _render_command(command: Result, run: Invocation) -> tuple[str, Sequence[str]]:
@@ -285,7 +288,7 @@ def failback_answers(moves: Sequence[Move], run: Invocation, has_one_master: boo
     )
     limit = run.deployment_limit and f" and the limit {run.deployment_limit}"
     is_unwritable = all(move.fails_back_without_rewrite for move in moves if move.moved)
-    first = "set redis_ha_rewrite_config to false in the inventory. Then " * is_unwritable
+    first = "set redis_ha_rewrite_config to false in the inventory. Then " if is_unwritable else ""
     of_many = "Sentinel failback window" if is_on_hosts else "Sentinel move back"
     # A full stop would be copied with the last value.
     return f"In AWX, {first}launch {of_one_master if has_one_master else of_many} with {words}{limit}"

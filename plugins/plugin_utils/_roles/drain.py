@@ -106,7 +106,8 @@ def _failure_message(result: Drain) -> str:
         message = result.msg.strip() or "The module ended without a result."
         return message if result.remedy in message else f"{message} {result.remedy}"
     is_whole = all(move.is_plain_refusal for move in failed)
-    return " ".join([result.headline, *failure_texts(failed), result.remedy * (not is_whole)]).strip()
+    remedy = "" if is_whole else result.remedy
+    return " ".join([result.headline, *failure_texts(failed), remedy]).strip()
 
 
 def must_stop(plan: Drain, stop_on_failure: bool) -> bool:

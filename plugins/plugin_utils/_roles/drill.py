@@ -276,7 +276,8 @@ def _failure_message(run: DrillRun) -> str:
     cause, stop, start = run.cause, run.stop, run.start
     # Ansible may give a rescue no cause, and an empty message would count as success.
     text = (cause.msg or step_failure(run) or cause.reason).strip()
-    text += "." * (text[-1:].isalnum() and (stop.failed or start.failed))
+    if text[-1:].isalnum() and (stop.failed or start.failed):
+        text += "."
     kept_running = run.watch.error == "master_not_stopped"
     if stop.failed:
         # The watch fails later, and knows only that the master has not stopped.
@@ -285,7 +286,8 @@ def _failure_message(run: DrillRun) -> str:
         # The cause may be the loss of another host.
         if start.unreachable and (why := start.msg.strip()) not in text:
             text += f" {why}"
-        text += f" The start command failed: {_error_output(start)}." * bool(start.raw.get("stderr"))
+        if start.raw.get("stderr"):
+            text += f" The start command failed: {_error_output(start)}."
         stopped = "Whatever the stop command has reached" if kept_running else f"The master {run.expected_master}"
         text += f" {stopped} may still be stopped: run {run.start_command} on {run.host_to_stop}."
     new = run.watch.new_master

@@ -41,7 +41,8 @@ def client_table(clients: Iterable[Mapping[str, Any]], max_rows: int = MAX_ROWS)
     rows = [(*key[:3], *(str(counts[column]) for column in _COUNTS), *key[3:]) for key, counts in ranked[:max_rows]]
     if rest := sum((counts for _key, counts in ranked[max_rows:]), Counter[str]()):
         rows.append((f"{len(ranked) - max_rows} more", "", "", *(str(rest[column]) for column in _COUNTS), "", ""))
-    width = len(HEADER) - (not any(row[-1] for row in rows))
+    has_last_column = any(row[-1] for row in rows)
+    width = len(HEADER) if has_last_column else len(HEADER) - 1
     return [tuple(cell or NO_VALUE for cell in row[:width]) for row in (HEADER, *rows)] if rows else []
 
 
@@ -63,9 +64,10 @@ def arrival_line(clients: Sequence[Mapping[str, Any]]) -> str:
     arrived = sum(all(reached is True for reached in groups) for groups in hosts.values())
     missing = [host for host, groups in hosts.items() if False in groups]
     unseen = [host for host, groups in hosts.items() if host not in missing and not all(groups)]
-    named = "".join(
-        f"; {label}: {', '.join(found[:5])}{', ...' * (len(found) > 5)}"
-        for label, found in (("still writing to the old master", missing), ("not seen on the new master yet", unseen))
-        if found
-    )
+    named = ""
+    for label, found in (("still writing to the old master", missing), ("not seen on the new master yet", unseen)):
+        if found:
+            named += f"; {label}: {', '.join(found[:5])}"
+        if len(found) > 5:
+            named += ", ..."
     return f"{arrived} of {len(hosts)} hosts have reached the new master{named}" if hosts else ""

@@ -52,12 +52,14 @@ def _warnings(damage: Sequence[str]) -> list[str]:
 
 def _row(move: Mapping[str, Any]) -> tuple[str, ...]:
     gap_ms, lossless = move.get("write_gap_ms"), move.get("lossless")
+    if isinstance(lossless, bool):
+        lossless = "yes" if lossless else "NO PROOF"
     cells = (
         move.get("ended_at"),
         move.get("master_name") or _names(move.get("master_names")),
         *(move.get(key) for key in ("outcome", "old_master", "new_master")),
         f"{gap_ms:g} ms" if isinstance(gap_ms, (int, float)) else gap_ms,
-        ("yes" if lossless else "NO PROOF") if isinstance(lossless, bool) else lossless,
+        lossless,
         *(move.get(key) for key in ("by", "role", "deployment")),
         _names(move.get("hosts")),
         _settings(move.get("settings")),

@@ -72,11 +72,10 @@ class HostNames:
         while len(named) < len(lines):
             first = lines[len(named)]
             header = _TABLE_HEADER_REGEX.match(first)
-            named += (
-                self._add_hostnames_to_table(lines[len(named) :], header[1], header.end())
-                if header
-                else [self.in_text(first)]
-            )
+            if header:
+                named += self._add_hostnames_to_table(lines[len(named) :], header[1], header.end())
+            else:
+                named.append(self.in_text(first))
         return named
 
     def _add_hostnames_to_table(self, lines: Sequence[str], indent: str, second_column: int) -> list[str]:

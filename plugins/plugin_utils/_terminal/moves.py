@@ -116,7 +116,8 @@ def drain_lines(result: Drain, is_brief: bool = False) -> list[str]:
     lines = [result.headline if masters else result.msg]
     for master in by_cause(masters):
         if is_brief and master.outcome == "refused":
-            lines += [] if master.is_plain_refusal else master_lines(replace(master, msg=""))
+            if not master.is_plain_refusal:
+                lines += master_lines(replace(master, msg=""))
         elif master.outcome != "unchanged":
             lines += master_lines(master, actions.get(master.name, ""))
         elif master.changed and not master.repaired:
@@ -147,7 +148,9 @@ def master_lines(master: Move, action: str = "") -> list[str]:
         return [f"{master.name}  {master.old_master} -> {master.planned_master or other}"]
     moved = master.outcome == "switched" and f"{way}  {_write_pause_and_loss_text(master)}"
     lines = [moved or f"{master.name}  {master.outcome.upper()}  {master.problem}"]
-    remedy = master.remedy or _AFTER_A_POSSIBLE_LOSS * bool(moved and not master.lossless)
+    remedy = master.remedy
+    if not remedy and moved and not master.lossless:
+        remedy = _AFTER_A_POSSIBLE_LOSS
     parts = steps_of(f"What to do: {remedy}", master.remedy_commands) if remedy else []
     return lines + [f"{'    ' if is_command else '  '}{part}" for part, is_command in parts]
 
@@ -180,7 +183,8 @@ def drill_lines(drill: Drill) -> list[str]:
     moved = f"Sentinel moved the master by itself from {drill.old_master} to {drill.new_master}"
     headline = f"{drill.master_name}: {moved if drill.new_master else 'not proven'}"
     rows = [(text, _format_ms(at_ms)) for part, text in PARTS if (at_ms := drill.figures_ms.get(part)) is not None]
-    rows += [("write pause", _format_ms(drill.write_gap_ms))] if drill.write_gap_ms else []
+    if drill.write_gap_ms:
+        rows.append(("write pause", _format_ms(drill.write_gap_ms)))
     if drill.planned.write_gap_ms is not None:
         loss = "nothing lost" if drill.planned.lossless else "no proof that nothing was lost"
         rows.append(

@@ -68,7 +68,8 @@ def _in_sync_cell(row: Mapping[str, Any]) -> str:
     unknown = sum(DENIES_ACCESS in detail or OUT_OF_REACH in detail for detail in details)
     if unknown and not row["replicas_in_sync"]:
         return f"? of {row['replicas']}"
-    return f"{row['replicas_in_sync']} of {row['replicas']}" + f", {unknown} not checked" * bool(unknown)
+    in_sync = f"{row['replicas_in_sync']} of {row['replicas']}"
+    return f"{in_sync}, {unknown} not checked" if unknown else in_sync
 
 
 def _master_row(name: str, row: Mapping[str, Any]) -> tuple[str, ...]:
@@ -168,11 +169,17 @@ def _error_row(server: Mapping[str, Any], told: str) -> tuple[str, ...]:
 def _node_row(node: Mapping[str, Any]) -> tuple[str, ...]:
     replication = node["replication"] or {}
     link_up = replication.get("link_up")
+    if link_up is None:
+        link = NO_VALUE
+    elif link_up:
+        link = "up"
+    else:
+        link = _cell_text(node["link"])
     return (
         node["address"],
         _cell_text(node["role"]) + (", held" if node.get("held") else ""),
         _cell_text(replication.get("master")),
-        NO_VALUE if link_up is None else "up" if link_up else _cell_text(node["link"]),
+        link,
         number(replication.get("lag_bytes")),
         "cordoned" if node.get("cordoned") else _cell_text(replication.get("priority")),
         f"{node['product']} {node['version']}",

@@ -116,6 +116,15 @@ def _evidence(pair: Pair, name: str) -> str:
     return proof_of_harm(name, *pair.values(name), usage_of(pair.master, pair.of_master))
 
 
+def _as_argument(value: str, whose: str) -> str:
+    """Return a value as an operator would type it in a command, or a placeholder if the value would need escapes."""
+    if not re.fullmatch(r"[\w $%.:,+@!-]{0,120}", value, re.ASCII):
+        return f"<the {whose}'s value>"
+    if re.fullmatch(r"[\w.-]+", value):
+        return value
+    return f"'{value}'"
+
+
 def _remedy(pair: Pair, name: str) -> str:
     """Explain how to make a setting equal on both nodes, by changing the node that has the worse value."""
     if name in ("port", "tls-port"):
@@ -131,9 +140,7 @@ def _remedy(pair: Pair, name: str) -> str:
         if _should_master_change(name, master, replica)
         else (pair.replica, master, "master")
     )
-    # A value that would need escapes is not put into a command.
-    plain = re.fullmatch(r"[\w $%.:,+@!-]{0,120}", value, re.ASCII)
-    word = f"<the {whose}'s value>" if not plain else value if re.fullmatch(r"[\w.-]+", value) else f"'{value}'"
+    word = _as_argument(value, whose)
     if name in NEEDS_RESTART:
         when = ", and restart it" if node is pair.replica else "; restart it only once it is a replica"
         place = "start-up arguments" if lacks_config_file(node) else "configuration file"

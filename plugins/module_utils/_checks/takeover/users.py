@@ -140,9 +140,15 @@ def _how_to_save_users(pair: Pair) -> str:
     return f"Then send ACL SAVE. Only if that says the node has no ACL file, {how_to_save(pair.replica)}."
 
 
+def _login_state(user: User | None) -> str:
+    if user is None:
+        return "missing"
+    return "on" if user.enabled else "off"
+
+
 def _findings(pair: Pair, name: str, master: User | None, replica: User | None) -> Iterator[Finding]:
     if master is None or replica is None or not (master.enabled and replica.enabled):
-        here, there = (("on" if user.enabled else "off") if user else "missing" for user in (master, replica))
+        here, there = _login_state(master), _login_state(replica)
         if "on" in (here, there):
             yield here == "on", "", here, there
         return
