@@ -10,6 +10,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
@@ -17,7 +18,7 @@ from .._model.address import Address
 from .._model.command_line import Remedy
 from .._model.finding import CRITICAL, WARNING, Check, Status, critical, finding, ok
 from .._model.identity import own_nodes
-from .._model.replies import NEVER_MS
+from .._model.replies import NEVER_MS, Replication
 from .._model.snapshot import NodeView, Snapshot, cannot_load, once_per_snapshot
 from .._model.strategy import Strategy
 from .._model.wording import counted, joined, joined_by_fault
@@ -280,38 +281,47 @@ def _backlog_reservations(context: CheckContext, node: NodeView, master: NodeVie
         return []
     if not replication.backlog_active:
         return [("full_resync", "it keeps no backlog: the others would need a full synchronization with it")]
-    nodes, lowest_offset = _answering(context.snapshot)
-    too_old = [
-        other.address
-        for other in (nodes if lowest_offset + 1 < replication.backlog_first_offset else ())
-        if other.replication is not None
-        and other is not node
-        and not other.is_master
-        and other.replication.link_up
-        and other.replication.replid == replication.replid
-        and other.replication.applied_offset + 1 < replication.backlog_first_offset
-    ]
     reservations = []
-    if too_old:
-        reservations.append(
-            (
-                "full_resync",
-                f"its backlog begins at offset {replication.backlog_first_offset}, so {joined(too_old)} may need a"
-                " full synchronization to follow it",
-            )
+    if too_old := _behind_the_backlog(context.snapshot, node, replication):
+        text = (
+            f"its backlog begins at offset {replication.backlog_first_offset}, so {joined(too_old)} may need a"
+            " full synchronization to follow it"
         )
-    rate = context.probes.write_rate_bytes_s
-    followers = len(nodes) - 2
-    at_once = min(
-        (view.master.parallel_syncs for view in context.snapshot.monitoring_sentinels if view.master), default=1
-    )
-    needed = int((rate or 0) * RECONNECT_S * (1 + -(-followers // max(1, at_once))))
+        reservations.append(("full_resync", text))
+    needed = _bytes_written_while_reconnecting(context)
     if replication.backlog_size and needed > replication.backlog_size:
-        reservations.append(
-            (
-                "full_resync",
-                f"its backlog holds {replication.backlog_size} bytes, and {needed} bytes may be written before all"
-                f" replicas have reconnected after a switchover ({rate:.0f} bytes/s now)",
-            )
+        rate = context.probes.write_rate_bytes_s
+        text = (
+            f"its backlog holds {replication.backlog_size} bytes, and {needed} bytes may be written before all"
+            f" replicas have reconnected after a switchover ({rate:.0f} bytes/s now)"
         )
+        reservations.append(("full_resync", text))
     return reservations
+
+
+def _behind_the_backlog(snapshot: Snapshot, node: NodeView, replication: Replication) -> list[Address]:
+    """Return the other linked replicas that need older data than the backlog of ``node`` holds."""
+    nodes, lowest_offset = _answering(snapshot)
+    if lowest_offset + 1 >= replication.backlog_first_offset:
+        return []
+    behind = []
+    for other in nodes:
+        link = other.replication
+        if link is None or other is node or other.is_master:
+            continue
+        follows_same_stream = link.link_up and link.replid == replication.replid
+        if follows_same_stream and link.applied_offset + 1 < replication.backlog_first_offset:
+            behind.append(other.address)
+    return behind
+
+
+def _bytes_written_while_reconnecting(context: CheckContext) -> int:
+    """Estimate how many bytes clients write to a new master until all other replicas have reconnected."""
+    nodes, _lowest_offset = _answering(context.snapshot)
+    # The old master and the new master do not count.
+    followers = len(nodes) - 2
+    parallel_syncs = [view.master.parallel_syncs for view in context.snapshot.monitoring_sentinels if view.master]
+    at_once = max(1, min(parallel_syncs, default=1))
+    batches = math.ceil(followers / at_once)
+    rate = context.probes.write_rate_bytes_s or 0
+    return int(rate * RECONNECT_S * (1 + batches))

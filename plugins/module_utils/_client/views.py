@@ -17,6 +17,7 @@ from typing import Any
 from .._model.address import Address
 from .._model.aof import is_routine_rewrite
 from .._model.errors import ErrorKind, LinkError, ReplyError, ServerError
+from .._model.profile import Profile
 from .._model.replies import (
     HELLO_PROBE,
     MasterEntry,
@@ -326,22 +327,20 @@ def ask_settings(client: Client, view: NodeView, probe: Mapping[str, tuple[objec
         ("CONFIG", "GET", "requirepass"),
     ]
     questions += [("CONFIG", "GET", name) for name in CONFIG_READ]
-    replies = client.query_many(questions + (profile_questions(view.is_master) if probe else []), keep_errors=True)
+    for_profile = profile_questions(view.is_master) if probe else []
+    replies = client.query_many(questions + for_profile, keep_errors=True)
     client_help, modules, subscribers, master_auth, own_password, *settings = replies[: len(questions)]
-    module_paths = () if isinstance(modules, ReplyError) else _module_paths(modules)
-    profile = profile_of(replies[len(questions) :], modules, read_users(client, view)) if probe else None
-    if profile is not None and view.is_master:
-        profile = with_keyspace_channels(client, view.info, with_unflagged_writes(client, replies[-1], profile))
+    has_module_list = not isinstance(modules, ReplyError)
+    module_paths = _module_paths(modules) if has_module_list else ()
+    profile = _ask_profile(client, view, replies[len(questions) :], modules) if probe else None
+    needs_clock_offset = bool(probe) and view.compatible_version < (6, 2, 0)
+    is_rewriting_replica = view.is_rewriting_aof and not view.is_master
     return replace(
         view,
-        config={
-            name: str(reply[1])
-            for name, reply in zip(CONFIG_READ, settings)
-            if not isinstance(reply, ReplyError) and len(reply) == 2
-        },
+        config=_config_values(settings),
         master_auth_set=_is_set(master_auth),
         password_set=_is_set(own_password),
-        modules=None if isinstance(modules, ReplyError) else tuple(_module_name(module) for module in modules),
+        modules=tuple(_module_name(module) for module in modules) if has_module_list else None,
         refused=_refused(client, probe) if probe else {},
         write_pause=_has_write_pause(client_help, view.compatible_version),
         watchers=None if isinstance(subscribers, ReplyError) else parse_watchers(subscribers),
@@ -350,11 +349,27 @@ def ask_settings(client: Client, view: NodeView, probe: Mapping[str, tuple[objec
         module_paths=module_paths,
         modules_in_file=_modules_in_file(client, view) if module_paths and client.is_local else None,
         spoiled_by_rewrite=_spoiled_by_rewrite(client, view, [master_auth, own_password, *settings]),
-        clock_offset_ms=_clock_offset_ms(client)
-        if probe and view.compatible_version < (6, 2, 0)
-        else view.clock_offset_ms,
-        is_rewrite_routine=view.is_rewriting_aof and not view.is_master and _is_rewrite_routine(client),
+        clock_offset_ms=_clock_offset_ms(client) if needs_clock_offset else view.clock_offset_ms,
+        is_rewrite_routine=is_rewriting_replica and _is_rewrite_routine(client),
     )
+
+
+def _ask_profile(client: Client, view: NodeView, replies: Sequence[Any], modules: Any) -> Profile:
+    """Build a node's profile from its ``replies`` to ``profile_questions``, and ask the node for the rest."""
+    profile = profile_of(replies, modules, read_users(client, view))
+    if not view.is_master:
+        return profile
+    profile = with_unflagged_writes(client, replies[-1], profile)
+    return with_keyspace_channels(client, view.info, profile)
+
+
+def _config_values(replies: Sequence[Any]) -> dict[str, str]:
+    """Map each setting of ``CONFIG_READ`` to the value in its reply, unless the node refuses or lacks that setting."""
+    return {
+        name: str(reply[1])
+        for name, reply in zip(CONFIG_READ, replies)
+        if not isinstance(reply, ReplyError) and len(reply) == 2
+    }
 
 
 def ask_node_and_settings(client: Client) -> NodeView:

@@ -104,22 +104,41 @@ def route_to(
     """
     if view.hello_refused:
         return NoRoute(f"Sentinel {view.address} refuses PUBLISH to {HELLO_CHANNEL}: {view.hello_refused}")
-    entry = view.replica(snapshot.aliases(candidate))
-    if view.current is None or view.master is None or not (entry or snapshot.same(view.current, candidate)):
+    listed_as = _listed_address(snapshot, view, candidate)
+    if view.current is None or view.master is None or listed_as is None:
         return NoRoute(f"Sentinel {view.address} does not list {candidate}")
+    speaker = _choose_speaker(snapshot, view, leader)
+    if isinstance(speaker, NoRoute):
+        return speaker
+    # The receiver passes the address on to the other Sentinels.
+    spelled = snapshot.address_to_send(listed_as)
+    return Route(view.address, speaker, view.current, view.master.config_epoch, spelled)
+
+
+def _listed_address(snapshot: Snapshot, view: SentinelView, candidate: Address) -> Address | None:
+    """Return the address at which a Sentinel lists the candidate, as a replica or as the master; otherwise ``None``."""
+    row = view.replica(snapshot.aliases(candidate))
+    if row:
+        return row.address
+    if snapshot.same(view.current, candidate):
+        return view.current
+    return None
+
+
+def _choose_speaker(snapshot: Snapshot, view: SentinelView, leader: Address | None) -> PeerEntry | NoRoute:
+    """Return the peer that a hello message to this Sentinel names as its sender, or why there is no such peer."""
     peers = [peer for peer in view.peers if peer.run_id and peer.run_id != view.run_id]
     if not peers:
         return NoRoute(
             f"Sentinel {view.address} knows no other Sentinel, and an announcement must name one as its sender"
         )
-    speakers = [peer for peer in peers if not peer.down] or peers
-    if leader is not None and leader != view.address:
-        speakers = [peer for peer in peers if snapshot.same(peer.address, leader)]
-        if not speakers:
-            return NoRoute(f"Sentinel {view.address} does not list Sentinel {leader}")
-    # The receiver passes the address on to the other Sentinels.
-    spelled = snapshot.address_to_send(entry.address if entry else view.current)
-    return Route(view.address, speakers[0], view.current, view.master.config_epoch, spelled)
+    if leader is None or leader == view.address:
+        live_peers = [peer for peer in peers if not peer.down]
+        return live_peers[0] if live_peers else peers[0]
+    for peer in peers:
+        if snapshot.same(peer.address, leader):
+            return peer
+    return NoRoute(f"Sentinel {view.address} does not list Sentinel {leader}")
 
 
 def lists_at_own_loopback(snapshot: Snapshot, view: SentinelView, replica: Address) -> bool:

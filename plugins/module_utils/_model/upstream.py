@@ -123,25 +123,51 @@ def _find_by_sentinels(snapshot: Snapshot) -> dict[Address, Address]:
     """
     master = snapshot.node(snapshot.master_address)
     unmatched = _unmatched(snapshot)
-    if master is None or not unmatched or _may_mean_a_former_master(snapshot, master):
+    if master is None or not unmatched:
         return {}
-    replicas = [
-        node
-        for node, name in unmatched
-        if is_unresolved(snapshot, name) and name.port == master.address.port and snapshot.rows(node.address)
-    ]
+    if _may_mean_a_former_master(snapshot, master):
+        return {}
+    replicas = [node for node, name in unmatched if _may_name_the_master(snapshot, node, name, master)]
+    replicas = _with_plausible_link(replicas, master)
+    replicas = _with_plausible_history(snapshot, replicas, master)
+    if not _seem_to_have_one_master(snapshot, replicas):
+        return {}
+    return {node.address: master.address for node in replicas}
+
+
+def _may_name_the_master(snapshot: Snapshot, replica: NodeView, name: Address, master: NodeView) -> bool:
+    """Return whether Sentinel lists a replica whose ``replicaof`` has an unresolved host and the master's port."""
+    return is_unresolved(snapshot, name) and name.port == master.address.port and bool(snapshot.rows(replica.address))
+
+
+def _with_plausible_link(replicas: list[NodeView], master: NodeView) -> list[NodeView]:
+    """Leave out the replicas whose link is up, if that link must lead to another node than ``master``."""
     unlinked = [node for node in replicas if node.replication is not None and not node.replication.link_up]
-    # A master that answers would list a linked replica. And if it has died, a link that is still up leads elsewhere.
-    if master.reachable or (unlinked and not _have_one_history(replicas)):
-        replicas = unlinked
+    if master.reachable:
+        # A master that answers would list a linked replica.
+        return unlinked
+    if unlinked and not _have_one_history(replicas):
+        # If the master has died, a link that is still up leads elsewhere.
+        return unlinked
+    return replicas
+
+
+def _with_plausible_history(snapshot: Snapshot, replicas: list[NodeView], master: NodeView) -> list[NodeView]:
+    """Keep the replicas that share a history with the master or its known replicas; all, if there is none to compare."""
     known = [node for node in snapshot.nodes if snapshot.same(_configured_master(snapshot, node), master.address)]
     if not master.was_never_followed:
         known.append(master)
-    replicas = [node for node in replicas if not known or any(_have_one_history([node, member]) for member in known)]
+    if not known:
+        return replicas
+    return [node for node in replicas if any(_have_one_history([node, member]) for member in known)]
+
+
+def _seem_to_have_one_master(snapshot: Snapshot, replicas: list[NodeView]) -> bool:
+    if _have_one_history(replicas):
+        return True
     # Replicas that restarted from append-only files share no history, but still use the same name.
-    if _have_one_history(replicas) or len({_configured_master(snapshot, node) for node in replicas}) == 1:
-        return {node.address: master.address for node in replicas}
-    return {}
+    names = {_configured_master(snapshot, node) for node in replicas}
+    return len(names) == 1
 
 
 def _may_mean_a_former_master(snapshot: Snapshot, master: NodeView) -> bool:

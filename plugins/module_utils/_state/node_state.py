@@ -476,24 +476,40 @@ def _unlinked(snapshot: Snapshot, node: NodeView, replication: Replication, mast
 
 
 def _syncing(snapshot: Snapshot, node: NodeView, replication: Replication, master: NodeView | None) -> NodeState:
-    lines = master.replication.attached if master is not None and master.replication is not None else ()
-    saving = any(line.state == "wait_bgsave" and snapshot.same(line.address, node.address) for line in lines)
-    keys = _saved_keys(master) if saving and master is not None else ""
+    if master is None or not _is_saving_for(snapshot, master, node):
+        return _receiving(node, replication, saved_keys="")
+    saved_keys = _saved_keys(master)
     # In a diskless synchronization the master sends while it saves, and shows ``wait_bgsave`` until all is sent.
-    if saving and master is not None and replication.sync_read_bytes <= 0:
-        cause = "waits until the master has saved its data" + (keys and f": {keys}")
-        # Some servers report only the duration of a save, so a running save always counts as progress.
-        activity = f"{keys}/{master.info.get('rdb_current_bgsave_time_sec', '')}"
-        return NodeState(node.address, Condition.WAITING_FOR_SNAPSHOT, cause, activity=activity)
+    if replication.sync_read_bytes > 0:
+        return _receiving(node, replication, saved_keys)
+    cause = "waits until the master has saved its data"
+    if saved_keys:
+        cause += f": {saved_keys}"
+    # Some servers report only the duration of a save, so a running save always counts as progress.
+    activity = f"{saved_keys}/{master.info.get('rdb_current_bgsave_time_sec', '')}"
+    return NodeState(node.address, Condition.WAITING_FOR_SNAPSHOT, cause, activity=activity)
+
+
+def _is_saving_for(snapshot: Snapshot, master: NodeView, replica: NodeView) -> bool:
+    """Return whether the master lists this replica as waiting for a save of the master's data."""
+    if master.replication is None:
+        return False
+    lines = master.replication.attached
+    return any(line.state == "wait_bgsave" and snapshot.same(line.address, replica.address) for line in lines)
+
+
+def _receiving(node: NodeView, replication: Replication, saved_keys: str) -> NodeState:
+    """Return the state of a replica that receives a full copy. ``saved_keys`` is the master's progress, if known."""
     # In a diskless synchronization nobody knows the size beforehand. The server then says 0.
     total = replication.sync_total_bytes if replication.sync_total_bytes > 0 else None
-    received = replication.sync_read_bytes if total or replication.sync_read_bytes > 0 else None
+    is_received_known = total is not None or replication.sync_read_bytes > 0
+    received = replication.sync_read_bytes if is_received_known else None
     if received is None and replication.sync_left_bytes > 0:
         left = f"{replication.sync_left_bytes:,} bytes left"
         return NodeState(node.address, Condition.SYNCING, f"is in a full synchronization: {left}", activity=left)
-    cause = f"is in a full synchronization: {_amount(received, total)} received" + (
-        f", {keys}" if keys and not total else ""
-    )
+    cause = f"is in a full synchronization: {_amount(received, total)} received"
+    if saved_keys and total is None:
+        cause += f", {saved_keys}"
     return NodeState(node.address, Condition.SYNCING, cause, received_bytes=received, total_bytes=total)
 
 

@@ -104,7 +104,6 @@ class DrillRun:
 
 def refusal(run: DrillRun) -> str:
     """Return why the failover drill must not stop the master; empty if the drill can begin."""
-    expected = run.expected_master
     if not run.allowed:
         return (
             "A drill stops the master of a deployment and waits for Sentinel's failover: "
@@ -112,39 +111,60 @@ def refusal(run: DrillRun) -> str:
             "replicated are lost. Set drill: true (drill_allowed in a role or a survey) if this deployment may be "
             "disrupted. Nothing was done."
         )
-    if not expected:
+    if not run.expected_master:
         return "Set expected_master, so that the drill stops the right server and no other. Nothing was done."
     if run.not_after and run.now >= run.not_after:
         return f"It is past not_after ({run.not_after}). Run again in the next window. Nothing was done."
-    master = run.precheck.snapshot.master
-    if master and master != run.old_master:
-        if _may_be_the_same(master, expected):
-            # The master's address alone would only lead to the refusal below.
-            lost_host = "" if run.host or host_of(master, run.hosts) else run.host_to_stop
-            also = f", and drill_host to {lost_host}" if lost_host else ""
-            return (
-                f"Sentinel shows the master as {master}, and the inventory does not show whether that is {expected}. "
-                f"If it is, set expected_master to {master}{also}. If not, find out what moved the master. "
-                "Nothing was done."
-            )
+    return (
+        _other_master_refusal(run)
+        or _host_refusal(run)
+        or _login_refusal(run)
+        or _other_server_refusal(run)
+        or _successor_refusal(run)
+    )
+
+
+def _other_master_refusal(run: DrillRun) -> str:
+    """Refuse if Sentinel shows a master that is not known to be the expected one."""
+    expected, master = run.expected_master, run.precheck.snapshot.master
+    if not master or master == run.old_master:
+        return ""
+    if not _may_be_the_same(master, expected):
         return (
             f"The master is {master}, not {expected} as expected. Check expected_master, or find out what moved the "
             "master. Nothing was done."
         )
-    if not run.host and len(names := hosts_of(expected, run.hosts)) > 1:
+    # If the master's address leads to no host, advice to set only that address would end in the next refusal.
+    would_find_host = bool(run.host or host_of(master, run.hosts))
+    also = ""
+    if not would_find_host and run.host_to_stop:
+        also = f", and drill_host to {run.host_to_stop}"
+    return (
+        f"Sentinel shows the master as {master}, and the inventory does not show whether that is {expected}. "
+        f"If it is, set expected_master to {master}{also}. If not, find out what moved the master. "
+        "Nothing was done."
+    )
+
+
+def _host_refusal(run: DrillRun) -> str:
+    """Refuse if ``drill_host`` is not set, and the expected master's address fits several inventory hosts or none."""
+    if run.host:
+        return ""
+    expected = run.expected_master
+    names = hosts_of(expected, run.hosts)
+    if len(names) > 1:
         return (
             f"The inventory hosts {' and '.join(names)} have the address of {expected}. Name the right one in drill_host. "
             "Nothing was done."
         )
-    if not run.host_to_stop:
-        cause = misspelt_host(expected.rpartition(":")[0], run.hosts) or (
-            f"No host of the inventory is known to have the address of {expected}."
-        )
-        return (
-            f"{cause} Name the master's host in drill_host, or set redis_ha_address on that host to "
-            f"{host_part(expected)}. Nothing was done."
-        )
-    return _login_refusal(run) or _other_server_refusal(run) or _successor_refusal(run)
+    if run.host_to_stop:
+        return ""
+    misspelling = misspelt_host(expected.rpartition(":")[0], run.hosts)
+    cause = misspelling or f"No host of the inventory is known to have the address of {expected}."
+    return (
+        f"{cause} Name the master's host in drill_host, or set redis_ha_address on that host to "
+        f"{host_part(expected)}. Nothing was done."
+    )
 
 
 def _successor_refusal(run: DrillRun) -> str:
@@ -273,37 +293,73 @@ def _error_output(command: TaskResult) -> str:
 
 
 def _failure_message(run: DrillRun) -> str:
-    cause, stop, start = run.cause, run.stop, run.start
-    # Ansible may give a rescue no cause, and an empty message would count as success.
-    text = (cause.msg or step_failure(run) or cause.reason).strip()
-    if text[-1:].isalnum() and (stop.failed or start.failed):
-        text += "."
-    kept_running = run.watch.error == "master_not_stopped"
-    if stop.failed:
+    """Return why the drill has failed, followed by what it may have left behind."""
+    text = _failure_cause(run)
+    if run.stop.failed:
         # The watch fails later, and knows only that the master has not stopped.
-        text += f" The stop command failed: {_error_output(stop)}. It runs with become, unless drill_become is false."
-    if stop and (not start or start.failed or start.unreachable) and not (stop.failed and kept_running):
-        # The cause may be the loss of another host.
-        if start.unreachable and (why := start.msg.strip()) not in text:
-            text += f" {why}"
-        if start.raw.get("stderr"):
-            text += f" The start command failed: {_error_output(start)}."
-        stopped = "Whatever the stop command has reached" if kept_running else f"The master {run.expected_master}"
-        text += f" {stopped} may still be stopped: run {run.start_command} on {run.host_to_stop}."
-    new = run.watch.new_master
-    if stop and not stop.failed and not new and not run.watch.error:
+        text += (
+            f" The stop command failed: {_error_output(run.stop)}. It runs with become, unless drill_become is false."
+        )
+    if _may_still_be_stopped(run):
+        text = _with_advice_to_start(run, text)
+    if _is_failover_unknown(run):
         text += (
             " The task that watches the failover gave no result, so Sentinel may have moved the master. Run the "
             "status playbook to find out."
         )
-    if new and run.give_back and not run.back:
-        advice = (
-            "The old master runs an older version, so a failback could lose writes"
-            if is_known_as_older(run.precheck.snapshot.server_versions, run.old_master, new)
-            else "Fix the error, then run the failback command"
-        )
-        text += f" The master failed over to {new} and was not moved back. {advice}."
-    return f"{text} {_wrong_units(run)}".rstrip() if kept_running or start.failed else text
+    new_master = run.watch.new_master
+    if new_master and run.give_back and not run.back:
+        text += f" The master failed over to {new_master} and was not moved back. {_failback_advice(run)}."
+    if _has_kept_running(run) or run.start.failed:
+        text = f"{text} {_wrong_units(run)}".rstrip()
+    return text
+
+
+def _failure_cause(run: DrillRun) -> str:
+    # Ansible may give a rescue no cause, and an empty message would count as success.
+    text = (run.cause.msg or step_failure(run) or run.cause.reason).strip()
+    has_command_failed = run.stop.failed or run.start.failed
+    if has_command_failed and text[-1:].isalnum():
+        text += "."
+    return text
+
+
+def _has_kept_running(run: DrillRun) -> bool:
+    return run.watch.error == "master_not_stopped"
+
+
+def _may_still_be_stopped(run: DrillRun) -> bool:
+    """Return whether the stop command may have stopped a server that the start command has not started again."""
+    if not run.stop:
+        return False
+    if run.stop.failed and _has_kept_running(run):
+        return False
+    return not run.start or run.start.failed or run.start.unreachable
+
+
+def _with_advice_to_start(run: DrillRun, text: str) -> str:
+    """Append to ``text`` why the start command has failed, and how to start the server by hand."""
+    start = run.start
+    # The cause in the text may be the loss of another host.
+    if start.unreachable and (why := start.msg.strip()) not in text:
+        text += f" {why}"
+    if start.raw.get("stderr"):
+        text += f" The start command failed: {_error_output(start)}."
+    stopped = "Whatever the stop command has reached" if _has_kept_running(run) else f"The master {run.expected_master}"
+    return f"{text} {stopped} may still be stopped: run {run.start_command} on {run.host_to_stop}."
+
+
+def _is_failover_unknown(run: DrillRun) -> bool:
+    """Return whether the stop command has run without failing, but the watch gave neither a master nor an error."""
+    if not run.stop or run.stop.failed:
+        return False
+    return not run.watch.new_master and not run.watch.error
+
+
+def _failback_advice(run: DrillRun) -> str:
+    if is_known_as_older(run.precheck.snapshot.server_versions, run.old_master, run.watch.new_master):
+        return "The old master runs an older version, so a failback could lose writes"
+    return "Fix the error, then run the failback command"
 
 
 def _switchover_to_compare_with(run: DrillRun) -> dict[str, Any] | None:

@@ -29,6 +29,7 @@ from ansible.plugins.loader import lookup_loader
 
 SECTIONS = ("block", "rescue", "always")
 _INCLUDES = ("include_tasks", "import_tasks")
+_ROLE_INCLUDES = ("include_role", "import_role")
 # Up to ansible-core 2.18, an import_playbook fails as soon as the file is loaded.
 _OF_A_PLAYBOOK = {"hosts", "import_playbook", "ansible.builtin.import_playbook"}
 SOURCE_FOLDERS = {"template": "templates", "copy": "files", "script": "files", "include_vars": "vars"}
@@ -108,30 +109,47 @@ class TaskReader:
     def _in_task(self, files: Sequence[str], task: dict[str, Any]) -> Iterator[Fault]:
         yield from _of_notify(files[-1], task)
         if Block.is_block(task):
-            Block.load({key: value for key, value in task.items() if key not in SECTIONS} | {"block": []})
-            self._has_more_modules |= "collections" in task
-            yield from (fault for section in SECTIONS for fault in self._in_tasks(files, task.get(section)))
+            yield from self._in_block(files, task)
             return
         full_name, arguments, _delegate = ModuleArgsParser(task).parse(skip_action_validation=True)
         action = str(full_name).removeprefix("ansible.builtin.").removeprefix("ansible.legacy.")
-        name = str(arguments.get("_raw_params") or arguments.get("file")) if action in _INCLUDES else ""
-        # A role brings its modules and lookups along, and a file that is not read may import one.
-        self._has_role |= action == "import_role" or (action == "import_tasks" and "{" in name)
-        self._has_more_modules |= self._has_role or (action == "import_tasks" and "collections" in task)
-        self.may_have_handlers |= action in ("include_role", "import_role") or "{" in name
+        included_file = _included_file(action, arguments)
+        self._note_additions(task, action, included_file)
         if action == "import_playbook":
             yield _playbook(files[-1])._replace(is_reached="when" not in task, can_load=True)
-        elif action in ("include_role", "import_role"):
+        elif action in _ROLE_INCLUDES:
             IncludeRole.load(task)
             yield from self._of_role(files[-1], arguments.get("name") or arguments.get("role"))
         elif action in _INCLUDES:
             TaskInclude.load(task)
-            for fault in self._in_named(files, name, is_import=action == "import_tasks"):
-                yield fault._replace(is_reached=fault.is_reached and action == "import_tasks")
+            is_import = action == "import_tasks"
+            for fault in self._in_named(files, included_file, is_import=is_import):
+                yield fault._replace(is_reached=fault.is_reached and is_import)
         else:
             yield from self._in_module_task(files[-1], task, str(full_name))
             if action in SOURCE_FOLDERS and not arguments.get("remote_src"):
                 yield from self._of_source(files[-1], action, arguments)
+
+    def _in_block(self, files: Sequence[str], block: dict[str, Any]) -> Iterator[Fault]:
+        keywords = {key: value for key, value in block.items() if key not in SECTIONS}
+        Block.load(keywords | {"block": []})
+        if "collections" in block:
+            self._has_more_modules = True
+        for section in SECTIONS:
+            yield from self._in_tasks(files, block.get(section))
+
+    def _note_additions(self, task: Mapping[str, Any], action: str, included_file: str) -> None:
+        """Remember whether this task may add a role, modules or handlers to the play."""
+        imports_tasks = action == "import_tasks"
+        # A file whose name is a template is not read, so that file may bring any role.
+        is_file_unread = "{" in included_file
+        if action == "import_role" or (imports_tasks and is_file_unread):
+            self._has_role = True
+        # A role brings its modules and lookups along.
+        if self._has_role or (imports_tasks and "collections" in task):
+            self._has_more_modules = True
+        if action in _ROLE_INCLUDES or is_file_unread:
+            self.may_have_handlers = True
 
     def _of_source(self, path: str, action: str, arguments: Mapping[str, Any]) -> Iterator[Fault]:
         name = next((arguments[key] for key in ("src", "file", "cmd", "_raw_params") if key in arguments), None)
@@ -200,6 +218,13 @@ class TaskReader:
 def is_of_the_collection(path: str) -> bool:
     """Return whether ``path`` is among the roles or playbooks of this collection."""
     return any(Path(path).resolve().is_relative_to(_COLLECTION / part) for part in ("roles", "playbooks"))
+
+
+def _included_file(action: str, arguments: Mapping[str, Any]) -> str:
+    """Return the file name that an ``include_tasks`` or ``import_tasks`` gives; empty for any other action."""
+    if action not in _INCLUDES:
+        return ""
+    return str(arguments.get("_raw_params") or arguments.get("file"))
 
 
 def _of_notify(path: str, task: Mapping[str, Any]) -> Iterator[Fault]:

@@ -119,20 +119,36 @@ def _difference(pair: Pair, name: str, finding: Finding) -> Difference:
 def is_agent(name: str, master: NodeView, profile: Profile) -> bool:
     """Return whether a user of the master can reach no data, and nobody who would follow the master logs in with it."""
     user, clients = (profile.users or {}).get(name), profile.clients
-    if user is None or clients is None or user.more:
+    if user is None or clients is None:
         return False
+    if _may_reach_data(user):
+        return False
+    is_of_sentinels = name in clients.of_sentinels
+    is_of_replicas = name == (profile.settings or {}).get("masteruser")
+    if is_of_sentinels or is_of_replicas:
+        return False
+    tcp_hosts = (row.host for row in clients.rows if row.user == name and "U" not in row.flags)
+    return not any(_may_follow_the_master(host, master) for host in tcp_hosts)
+
+
+def _may_reach_data(user: User) -> bool:
+    """Return whether a user may use keys or channels. Further rules, such as selectors, are assumed to allow that."""
+    if user.more:
+        return True
     grants = _granted(user.commands)
     only_monitors = bool(grants) and all({grant, grant.partition("|")[0]} & _MONITORING_RULES for grant in grants)
     may_use_keys = bool(user.keys) and not only_monitors
     may_use_channels = user.channels != frozenset() and not _PUBSUB_RULES.isdisjoint(user.commands)
-    if may_use_keys or may_use_channels:
-        return False
-    # A client on the master's own host, such as an exporter, stays with that node.
-    hosts = (row.host for row in clients.rows if row.user == name and "U" not in row.flags)
-    own = master.address.host
-    is_connected = any(is_loopback(own) or not (is_loopback(host) or host == own) for host in hosts)
-    is_of_servers = name in clients.of_sentinels or name == (profile.settings or {}).get("masteruser")
-    return not (is_connected or is_of_servers)
+    return may_use_keys or may_use_channels
+
+
+def _may_follow_the_master(client_host: str, master: NodeView) -> bool:
+    """Return whether a client may move to a new master. One on the master's own host, such as an exporter, stays."""
+    master_host = master.address.host
+    if is_loopback(master_host):
+        return True
+    is_on_masters_host = is_loopback(client_host) or client_host == master_host
+    return not is_on_masters_host
 
 
 def _how_to_save_users(pair: Pair) -> str:
