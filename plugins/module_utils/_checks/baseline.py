@@ -91,8 +91,8 @@ def _address(text: str) -> Address:
 def unmasked(baseline: Baseline, snapshot: Snapshot) -> Baseline:
     """Return ``baseline``, an earlier snapshot, with the addresses restored that Ansible masked as passwords.
 
-    Each server is looked up by its run id in the current ``snapshot``. A restarted server has a new run id, so it
-    cannot be found and is listed in the result's ``unread``.
+    Each server is looked up by its run id in the current ``snapshot``. A restarted server has a new run id, and
+    cannot be found. The result lists such a server in ``unread``.
     """
     nodes, unread = [], []
     for node in baseline.nodes:

@@ -112,7 +112,8 @@ def _included_twice(context: CheckContext) -> list[Check]:
         for directive, files in included_twice(node).items():
             detail = (
                 f"{node.address} has {directive} lines in the included file {joined(files)}: a CONFIG REWRITE, as in a"
-                f" switchover or failover, repeats them in {node.info.get('config_file')}, and then the node cannot start"
+                f" switchover or failover, repeats them in {node.info.get('config_file')}, and then the node"
+                " cannot start"
             )
             remedy = (
                 f"On every node, delete the {directive} lines from the included files and send "

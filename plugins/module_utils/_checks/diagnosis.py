@@ -360,7 +360,8 @@ def _if_sentinels_are_wrong(snapshot: Snapshot, state: DeploymentState) -> str:
             return ""
         master = snapshot.for_other_hosts(entry.address)
         return (
-            f"{with_verb([sentinel.address for sentinel in wrong], 'is', 'are', 'Sentinel')} misconfigured: the monitored address"
+            f"{with_verb([sentinel.address for sentinel in wrong], 'is', 'are', 'Sentinel')} misconfigured:"
+            " the monitored address"
             f" has never answered. Stop {'each' if wrong[1:] else 'it'}, correct the line in its file to `sentinel"
             f" monitor {entry.name} {master.host} {master.port} {entry.quorum}`, and start it."
         )

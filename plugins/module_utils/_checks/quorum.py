@@ -105,5 +105,8 @@ def _why_no_quorum(snapshot: Snapshot, view: SentinelView) -> str:
         " sentinel-pass)."
     )
     if is_old:
-        network += " Before Redis 7.0, a Sentinel connects from the first address of its bind, so 127.0.0.1 must not come first."
+        network += (
+            " Before Redis 7.0, a Sentinel connects from the first address of its bind, so 127.0.0.1 must not come"
+            " first."
+        )
     return resolve_first([view], missed_peers(snapshot, view), network)

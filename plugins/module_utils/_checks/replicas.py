@@ -101,7 +101,8 @@ def check_known_replicas(context: CheckContext) -> list[Check]:
             checks.append(
                 finding(
                     WARNING,
-                    f"{with_verb([sentinel.address for sentinel in missing], 'does', 'do', 'Sentinel')} not know replica {shown},"
+                    f"{with_verb([sentinel.address for sentinel in missing], 'does', 'do', 'Sentinel')}"
+                    f" not know replica {shown},"
                     " others do",
                     resolve_first(missing, [shown], _LET_IT_DISCOVER),
                 )

@@ -41,7 +41,7 @@ def check_sentinel_links(context: CheckContext) -> list[Check]:
     snapshot, master = context.snapshot, context.snapshot.master_address
     checks = [master_login_failure(snapshot)] if master and locked_out(snapshot, master) else []
     if not checks and master is not None and context.phase == AFTER:
-        # ``master_seen`` names those that see it down.
+        # The check ``master_seen`` names the Sentinels that see the master down.
         entries = _entries(snapshot, master)
         waiting = {
             at: entry for at, entry in entries.items() if not entry.has_answered and not entry.flags & CALLED_DOWN

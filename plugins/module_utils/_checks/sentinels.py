@@ -421,7 +421,7 @@ def _is_announced(snapshot: Snapshot, other: SentinelView) -> bool:
 
 
 def _dead_peers(snapshot: Snapshot) -> list[Check]:
-    # ``sentinels_reachable`` names those that were replaced or are stalled. Nobody can start them.
+    # The check ``sentinels_reachable`` names replaced and stalled Sentinels, which nobody can start.
     unreachable = {
         snapshot.identity(view.address)
         for view in snapshot.present_sentinels

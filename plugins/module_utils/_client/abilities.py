@@ -45,7 +45,7 @@ _USES_OF_A_SENTINEL = (
 
 
 class _Use(NamedTuple):
-    """How often a node has run each command, its application connections, and whether it may have run ``CONFIG SET``."""
+    """A node's calls of each command, its application connections, and whether the node may have run ``CONFIG SET``."""
 
     calls: Counter[str]
     clients: Sequence[ClientRow]
@@ -169,7 +169,10 @@ def _of_sentinels(
 
 
 def _settings(views: Sequence[tuple[SentinelView, int]]) -> Abilities:
-    """Return the masters for which a Sentinel has each ability. ``views`` has its view of each, and how many watch it."""
+    """Return the masters for which a Sentinel has each ability.
+
+    ``views`` has a pair for each master: this Sentinel's view, and the number of Sentinels that watch the master.
+    """
     entries = [(view.master, count) for view, count in views if view.master]
     return {
         "client-reconfig-script": [master.name for master, _count in entries if master.client_reconfig_script],
@@ -187,7 +190,7 @@ def _settings(views: Sequence[tuple[SentinelView, int]]) -> Abilities:
 def _logins(
     pool: ConnectionPool, address: Address, users: Mapping[str, User], peers: Sequence[Mapping[str, User]]
 ) -> Abilities:
-    """Return a Sentinel's users, those that have a password of its ``peers``, and those that may make use of it."""
+    """Return a Sentinel's users, the users that share a password with ``peers``, and the users with SENTINEL rights."""
 
     def shares_a_password(name: str) -> bool:
         ours, others = users[name].passwords, [peer[name].passwords for peer in peers if name in peer]

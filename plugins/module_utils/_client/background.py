@@ -18,7 +18,7 @@ from .polling import polling_loop
 
 
 def detach(work: Callable[[], None]) -> int:
-    """Call ``work`` in a fork without a terminal, and return its process id. It has none of the caller's threads."""
+    """Call ``work`` in a fork without a terminal, and return the process id. The fork lacks the caller's threads."""
     await_ended_threads()
     if pid := os.fork():
         return pid

@@ -25,7 +25,10 @@ OF_THE_SERVERS = frozenset(
     {"acl", "auth", "client", "command", "config", "discard", "exec", "hello", "info", "module", "multi", "pfcount"}
     | {"ping", "psync", "publish", "pubsub", "replconf", "replicaof", "role", "slaveof", "subscribe", "sync", "time"}
 )
-"""Sentinels, replicas and this collection send these, so their calls prove no application. Other checks test them."""
+"""Commands that Sentinels, replicas and this collection send, so a call does not prove that an application needs one.
+
+Other checks test these commands.
+"""
 
 
 def application_commands(profile: Profile) -> set[str]:

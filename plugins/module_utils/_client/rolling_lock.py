@@ -29,7 +29,7 @@ from .background import detach
 from .pool import ConnectionPool
 
 BEAT_S = 0.5
-"""How often each connection is used. That also opens it again after a switchover has closed it."""
+"""How often each connection is used. A use also reopens a connection that a switchover has closed."""
 LEASE_S = 12.0
 _ANSWER_S = 2.0
 

@@ -287,7 +287,7 @@ def node_of(address: Address, info: Mapping[str, str], role: Any) -> NodeView:
     own_role, link = parse_role(role), parse_replication(info)
     master = None if link.link_up or is_loopback(address.host) else link.master
     if master is not None and master.port == address.port and is_loopback(master.host):
-        # It follows itself, whatever that address means on this host or to a Sentinel.
+        # The node follows itself, whatever that address means on this host or to a Sentinel.
         own_role, link = replace(own_role, master=address), replace(link, master=address)
     product, version = _program(info)
     return NodeView(

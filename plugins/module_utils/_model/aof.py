@@ -28,7 +28,7 @@ def is_routine_rewrite(info: Mapping[str, str], link_age_s: int) -> bool:
     return (
         info.get("aof_rewrite_in_progress") == "1"
         and info.get("aof_last_bgrewrite_status") == "ok"
-        # It is 0 if appendonly has just been turned on for the first time. INFO does not show a second time.
+        # The base size is 0 if appendonly has just been turned on for the first time. INFO shows no later time.
         and number("aof_base_size") > 0
         and link_age_s > number("aof_current_rewrite_time_sec") + delay_s
     )

@@ -132,7 +132,10 @@ def _members_and_replids(snapshot: Snapshot) -> tuple[set[Address], set[str], se
 
 
 def node_meant(snapshot: Snapshot, replica: Address, master: Address) -> Address:
-    """Return the node that ``replica`` follows, given its ``replicaof`` address. Its own closed port means itself."""
+    """Return the node that ``replica`` follows, given its ``replicaof`` address.
+
+    ``CLOSED_PORT`` on the replica's own host stands for the replica itself.
+    """
     is_own = master.port == CLOSED_PORT and snapshot.same(Address(master.host, replica.port), replica)
     return replica if is_own else master
 

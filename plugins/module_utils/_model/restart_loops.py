@@ -13,7 +13,7 @@ from collections.abc import Mapping
 ENDED_STARTS = 3
 """After this many starts that did not last, it is no use to wait for a server."""
 RUN_IDS = "_run_ids"
-"""The key under which a poll hands its wait the run id of each node that is not ready. The task's result does not have it."""
+"""The key under which a poll gives the wait the run id of each node that is not ready. The result lacks this key."""
 IS_LOOPING = "_is_looping"
 """The key by which a failed wait tells the role rolling that a longer one would not help."""
 

@@ -378,7 +378,7 @@ class Snapshot:
 
     @cached_property
     def _networks(self) -> frozenset[tuple[str, str]]:
-        """Return a pair for each Sentinel: the IP address at which we queried it, and the one that its peers list."""
+        """Return a pair for each Sentinel: the IP address that we queried, and the IP address that its peers list."""
         return frozenset(
             (self.identity(view.address).host, self.identity(listed).host)
             for view in self.sentinels

@@ -153,7 +153,7 @@ def _with_plausible_link(replicas: list[NodeView], master: NodeView) -> list[Nod
 
 
 def _with_plausible_history(snapshot: Snapshot, replicas: list[NodeView], master: NodeView) -> list[NodeView]:
-    """Keep the replicas that share a history with the master or its known replicas; all, if there is none to compare."""
+    """Keep the replicas that share a history with the master or its known replicas; all, if none can be compared."""
     known = [node for node in snapshot.nodes if snapshot.same(_configured_master(snapshot, node), master.address)]
     if not master.was_never_followed:
         known.append(master)

@@ -52,7 +52,7 @@ def has_no_effect(name: str, master: Mapping[str, str], other: Mapping[str, str]
 
 
 def proof_of_harm(name: str, on_master: str, other: str, usage: Usage) -> str:
-    """Say why the master's clients are sure to miss its value of a setting under the ``other``; empty if they are not."""
+    """Say why clients are sure to suffer if a setting changes from ``on_master`` to ``other``; empty without proof."""
     if name in ("port", "tls-port"):
         return "clients are connected to that port of the master now" if on_master in usage.ports else ""
     if name == "notify-keyspace-events":

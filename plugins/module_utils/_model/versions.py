@@ -30,7 +30,7 @@ _NEWEST_KNOWN = {"redis": (8, 12), "valkey": (9, 2)}
 """The last versions whose formats are described here. A later one writes the same RDB version, or a higher one."""
 
 _SHARED_RDB_VERSION = 11
-"""That of Redis 7.2, from which Valkey descends. No Valkey reads a later one of Redis."""
+"""The RDB version of Redis 7.2, from which Valkey descends. No Valkey reads a later RDB version of Redis."""
 
 _VALKEY_WITH_OWN_FORMAT = (9, 0)
 _VALKEY_THAT_ADAPTS = (9, 1)

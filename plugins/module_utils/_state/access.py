@@ -102,7 +102,7 @@ DEAD_MASTER = (
     " Sentinel normally replaces a dead master some seconds after down-after-milliseconds. If no failover follows,"
     " docs/runbooks/master-down.md says what to do."
 )
-"""The remedy for an unreachable master. If it were started, it would return as a master with old data or none."""
+"""The remedy for an unreachable master. If started, that node would return as a master with old data or none."""
 
 FORGET = "run redis_ha.sentinel.forget with -e forget_servers=HOST:PORT"
 """How to let the Sentinels forget a server that is gone for good. The module refuses whenever a reset would do harm."""

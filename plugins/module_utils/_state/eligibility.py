@@ -115,7 +115,7 @@ class Eligibility:
     @property
     def reasons(self) -> tuple[tuple[str, str], ...]:
         if held := tuple(reason for reason in self.own_reasons if reason[0] == "node_held"):
-            # Its link and its priority are symptoms, and their remedies would undo the hold.
+            # The replica's link and priority are symptoms of the hold, and their remedies would undo the hold.
             return held
         # A replica that cannot save answers PING with an error. That Sentinel sees it down is only a symptom.
         refuses = any(code == REFUSES_WRITES for code, _text in self.own_reasons)

@@ -170,7 +170,7 @@ def full_resync_advice(master: Replication | None) -> str:
         " behind"
     )
     if master is not None and master.second_offset <= 0:
-        # It does not continue the old master's history, so no backlog would have been large enough.
+        # The new master does not continue the old master's history, so no backlog would have been large enough.
         return causes
     if master is not None and master.backlog_active and master.backlog_first_offset <= master.second_offset:
         return f"{causes}. The backlog still has everything since the promotion"

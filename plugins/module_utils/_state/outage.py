@@ -159,7 +159,7 @@ def _is_current(snapshot: Snapshot, master: NodeView, node: NodeView) -> bool:
     if has_had_no_link(node):
         return False
     if node.is_master:
-        # Whoever promoted it has made the decision, and its link no longer shows anything.
+        # Whoever promoted this node has made the decision. As a master, the node has no link to judge by.
         return own.second_offset > 0
     if missing_bytes(snapshot, master.address, node):
         return False
@@ -225,7 +225,7 @@ def _why_not_gone(snapshot: Snapshot, master: NodeView, successors: Sequence[Add
 
 
 def _successors(snapshot: Snapshot) -> tuple[Address, ...]:
-    """Return the replicas with the best priority that Sentinel could promote. It chooses among them by offset."""
+    """Return the replicas with the best priority that Sentinel could promote. Sentinel then chooses by offset."""
     if not can_elect_leader(snapshot) or blocking_tilt(snapshot) or stuck_leader_in(snapshot):
         return ()
     electable = [replica for replica in assess_replicas(snapshot, DEFAULT_MAX_LAG_BYTES) if replica.electable]

@@ -86,7 +86,7 @@ def _has_kept_offset(master: NodeView, replica: NodeView) -> bool:
 
 
 def _has_served_a_sync(master: NodeView) -> bool:
-    # A sync is counted as soon as a replica asks for it, so those that are still waiting are subtracted.
+    # A sync is counted as soon as a replica asks for one, so the replicas that still wait are subtracted.
     return sum(master.sync_counters) > sum(replica.state != "online" for replica in replication_of(master).attached)
 
 

@@ -47,7 +47,7 @@ def included_twice(node: NodeView) -> Mapping[str, tuple[str, ...]]:
 def needs_escaping(name: str, value: str) -> bool:
     """Return whether a node would fail to start, or to log in to its master, if this value were saved unescaped."""
     if name == "requirepass":
-        # Its line only has to be readable, because the default user's own line or the aclfile overrides it.
+        # This line only has to be readable, because the default user's own line or the aclfile overrides the value.
         return not _FITS_BETWEEN_QUOTES.fullmatch(value)
     return "\\" in value or '"' in value
 

@@ -57,7 +57,7 @@ def _are_too_few(rows: Sequence[MasterEntry]) -> bool:
     if not rows or not all("s_down" in row.flags and row.last_ok_ping_ms >= row.down_after_ms for row in rows):
         return False
     if len(rows) < rows[0].quorum:
-        # If they have a quorum all the same, a further Sentinel is alive and only this host does not reach it.
+        # If these Sentinels have a quorum all the same, a further Sentinel is alive, out of this host's reach.
         return not any(row.objectively_down for row in rows)
     return len(rows) <= (rows[0].known_peers + 1) // 2
 

@@ -31,7 +31,7 @@ _CHECKED_HASH = b"\3\0\0\0"
 
 @contextlib.contextmanager
 def _trusted(folder: str) -> Iterator[int]:
-    """Open a folder that only this user or root can write. Its descriptor stays that folder, whoever renames it."""
+    """Open a folder that only this user or root can write. The descriptor stays with the folder after a rename."""
     descriptor = os.open(folder, os.O_RDONLY | os.O_DIRECTORY)
     try:
         found = os.fstat(descriptor)

@@ -48,7 +48,7 @@ def nearest(typed: str, known: Iterable[str], similar: float = SIMILAR) -> str:
 
 
 def misspelt_host(typed: str, inventory: Collection[str]) -> str:
-    """Return a sentence with the nearest name of the inventory; empty if it has the name ``typed``, or none like it."""
+    """Return a sentence with the inventory's nearest name; empty if ``typed`` is in the inventory, or none is near."""
     if typed in inventory or is_address(typed):
         return ""
     with_domain = (name for name in inventory if name.startswith(f"{typed}."))

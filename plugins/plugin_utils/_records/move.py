@@ -218,10 +218,10 @@ def with_failback_waivers(waivers: Iterable[str], moves: Iterable[Move]) -> list
 
 
 def by_cause(moves: Iterable[Move]) -> list[Move]:
-    """Merge the masters that were refused for the same cause into the first of them, which gets all their names."""
+    """Merge the moves that were refused for the same cause. The first such move gets the names of all their masters."""
     alike: dict[object, list[Move]] = {}
     for index, move in enumerate(moves):
-        # One login serves all masters, so it is refused by the nodes of each.
+        # One login serves all masters, so the nodes of every master refuse the same login.
         cause = without_servers(move.msg) if move.error in ("node_auth", "node_tls", "node_not_permitted") else move.msg
         alike.setdefault(cause if move.is_plain_refusal else index, []).append(move)
     return [replace(group[0], name=", ".join(member.name for member in group)) for group in alike.values()]

@@ -86,7 +86,7 @@ def drain_failure(plan: Drain, moved: Drain, after: Drain) -> str:
     left = [
         move.name
         for move in after.masters
-        # A refused master counts only if it is on a host that others have left. On another host it is in nobody's way.
+        # A refused master counts only on a host that other masters have left. Elsewhere it is in nobody's way.
         if move.outcome == "planned" or (move.outcome == "refused" and host_part(move.old_master) in left_hosts)
     ]
     if left:

@@ -170,7 +170,7 @@ def _host_refusal(run: DrillRun) -> str:
 def _successor_refusal(run: DrillRun) -> str:
     """Refuse if the priorities make Sentinel promote a replica that a switchover would refuse.
 
-    For a replica under maintenance it is enough that Sentinel may choose it.
+    A replica under maintenance causes a refusal even if Sentinel may choose another replica.
     """
     replicas = [node for node in run.precheck.snapshot.nodes if node.in_sync and node.address != run.old_master]
     best = min((replica.replication.priority for replica in replicas if replica.replication.priority), default=None)

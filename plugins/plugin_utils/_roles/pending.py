@@ -44,7 +44,7 @@ class Pending:
     moves: tuple[Move, ...]
 
     def with_results(self, results: Iterable[Move]) -> Pending:
-        """Return a copy in which these ``results``, or new intents, replace what it has of their masters."""
+        """Return a copy in which these ``results``, or new intents, replace the stored moves of the same masters."""
         known = [move.with_run_id(self.run) for move in results if move.outcome != "unknown"]
         names = {move.name for move in known}
         kept = [move for move in self.moves if move.name not in names]

@@ -245,7 +245,7 @@ def _hidden(path: str, name: str, found: str) -> Iterator[Fault]:
 
 
 def _not_found(path: str, name: str, folders: Sequence[str]) -> Fault:
-    # It is never sure, because Ansible may know of further folders.
+    # This fault is never sure, because Ansible may know of further folders.
     own = ", ".join(dict.fromkeys(folder for folder in folders if not is_of_the_collection(folder)))
     remedy = f"Ansible looks in {own}. Put it there, or give its full path"
     remedy = "Correct that path" if os.path.isabs(os.path.expanduser(name)) else remedy

@@ -160,7 +160,7 @@ def _find_extra_keys(pair: Pair, surplus: int, apart_bytes: int) -> tuple[Weight
 
 
 def _memory(pair: Pair) -> Iterator[Difference]:
-    """Yield a difference if the replica is above its own ``maxmemory``, which it enforces only as the master."""
+    """Yield a difference if the replica is above its own ``maxmemory``, a limit that only a master enforces."""
     if not outgrows_its_limit(pair.replica, pair.master):
         return
     master, replica = own_memory_bytes(pair.master), own_memory_bytes(pair.replica)
@@ -173,7 +173,7 @@ def _memory(pair: Pair) -> Iterator[Difference]:
         " that much memory."
     )
     if evicts and _is_same_cache(pair, 1 - limit / replica):
-        # A replica that has loaded the keys sizes its tables for them. A full master puts that off.
+        # A replica that has loaded the keys sizes its tables for all keys. A full master puts off that growth.
         text = (
             f"as the master, the replica would evict about {1 - limit / replica:.0%} of its data at once to get within"
             " its maxmemory. The master is a full cache with the same settings, and evicts keys already"

@@ -107,7 +107,7 @@ def _difference(pair: Pair, name: str, finding: Finding) -> Difference:
         else f"Create the user on the master, too. Or on {pair.replica.address}: ACL DELUSER {user}"
     )
     if less and is_agent(name, pair.master, pair.of_master) and name != pair.values("masteruser")[1]:
-        # Such a user often has a password of its own on each host, and copying the master's would lock its agent out.
+        # Such a user often has another password on each host. Copying the master's password would lock the agent out.
         weight, consequence = Weight.SLIGHT, f"{consequence}, but it may touch no key"
         remedy = (
             f"If each host has its own login for {user}, as for monitoring, change nothing. Otherwise, o{remedy[1:]}"
@@ -117,7 +117,7 @@ def _difference(pair: Pair, name: str, finding: Finding) -> Difference:
 
 
 def is_agent(name: str, master: NodeView, profile: Profile) -> bool:
-    """Return whether a user of the master can reach no data, and nobody who would follow the master logs in with it."""
+    """Return whether a user of the master can reach no data, and is not the login of anyone who follows the master."""
     user, clients = (profile.users or {}).get(name), profile.clients
     if user is None or clients is None:
         return False
