@@ -210,12 +210,12 @@ class _ModuleEntry:
 
     run: ParsedRun
     columns: _Participants
-    it: ParsedEntry
+    entry: ParsedEntry
 
     @property
     def subject(self) -> str:
         """Return the diagram column of the server that this event concerns, or else the module's own column."""
-        return self.columns.key(self.it.subject) or PROGRAM
+        return self.columns.key(self.entry.subject) or PROGRAM
 
     @property
     def by_settings(self) -> bool:
@@ -223,19 +223,19 @@ class _ModuleEntry:
 
     def call(self, target: str, text: str) -> Iterator[Message]:
         if target != PROGRAM:
-            yield Message(self.it.at_ms, PROGRAM, target, CALL, text)
+            yield Message(self.entry.at_ms, PROGRAM, target, CALL, text)
 
     def reply(self, source: str, target: str, text: str) -> Iterator[Message]:
         if source != target:
-            yield Message(self.it.at_ms, source, target, REPLY, text)
+            yield Message(self.entry.at_ms, source, target, REPLY, text)
 
     def note(self, text: str) -> Iterator[Message]:
-        said = f"{text}: {self.it.detail}" if self.it.detail else text
-        yield Message(self.it.at_ms, self.subject, self.subject, NOTE, said)
+        said = f"{text}: {self.entry.detail}" if self.entry.detail else text
+        yield Message(self.entry.at_ms, self.subject, self.subject, NOTE, said)
 
 
 def _step_begins(said: _ModuleEntry) -> Iterator[Message]:
-    if said.it.step == DEMOTE.name:
+    if said.entry.step == DEMOTE.name:
         yield from said.reply(NEW, PROGRAM, "has applied every write")
 
 
@@ -267,7 +267,7 @@ def _triggered(said: _ModuleEntry) -> Iterator[Message]:
 
 def _trigger_refused(said: _ModuleEntry) -> Iterator[Message]:
     yield from _triggered(said)
-    yield from said.reply(said.subject, PROGRAM, f"refused: {said.it.detail}")
+    yield from said.reply(said.subject, PROGRAM, f"refused: {said.entry.detail}")
 
 
 def _promoted(said: _ModuleEntry) -> Iterator[Message]:
