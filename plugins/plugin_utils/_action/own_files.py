@@ -162,6 +162,8 @@ class OwnFiles:
             facts = action._execute_module("redis_ha.sentinel.ask_host", asked, task_vars=variables).get("facts")
         finally:
             action.cleanup(force=True)
+            # Mitogen serves one connection at a time.
+            action._connection.close()
         servers = [{"address": it.address, "pid": it.pid, "config_file": it.path} for it in files]
         mounts = find_mounts([parse(Look, {"servers": servers, "facts": facts})])
         found = ((it, mounts[it.address]) for it in files if it.address in mounts)

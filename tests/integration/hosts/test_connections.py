@@ -15,6 +15,7 @@ from integration.hosts.test_own_play_files import FILE, left_behind, only_on, ro
 from integration.hosts.test_units import ROLLING, plan_of
 
 from lab.checkout import CHECKOUT
+from lab.hosts.container_site import DOCKER, NODE, ContainerSite
 from lab.hosts.image import USER
 from lab.hosts.site import GROUP, Site
 from lab.runners.interpreters import interpreter, make_environment
@@ -125,6 +126,16 @@ def test_own_play_under_mitogen_keeps_edits(workspace, multiplexers):
         assert_edits_are_kept(site)
         assert ("pending edits" in said, "python3 is missing" in said, 'main("""' in said) == (False, False, False)
         assert [files_with_our_program(host) for host in site.hosts] == [""] * 3
+
+
+def test_own_play_under_mitogen_keeps_edits_in_the_mounts_of_containers(workspace):
+    with ContainerSite(workspace, DOCKER) as site:
+        for host in site.hosts:
+            host.run(f"echo 'maxclients 777' >>{NODE.config_file}")
+
+        said = switch_over_in_own_play(site, mitogen(1), strategy="mitogen_linear")
+
+        assert ["\nmaxclients 777" in host.read(NODE.config_file) for host in site.hosts] == [True] * 3, said
 
 
 def test_host_that_does_not_answer_under_mitogen_costs_no_other_host_its_edits(workspace):
