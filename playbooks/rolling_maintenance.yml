@@ -8,7 +8,7 @@
 # stops at the first failure; run it again to resume.
 #
 # `--limit` selects the deployment, and hosts outside the limit are refused. To maintain only some hosts of a
-# deployment, set `rolling_hosts`.
+# deployment, set `rolling_hosts`. `restart_if_needed` skips those of `rolling_hosts` that the limit leaves out.
 #
 # ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory -e sentinels=192.0.2.11:26379 -e rolling_maintenance_tasks=restart
 - name: Follow --limit

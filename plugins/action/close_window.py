@@ -291,10 +291,15 @@ class ActionModule(WindowAction):
 
     def _stop_keys(self, verdict: Verdict) -> dict[str, Any]:
         stop = self.description.get("artifact") or {}
-        otherwise = "failback" if self.description.get("stores_state") else "plan" * (verdict.outcome == "refused")
-        stage = stop.get("stage") or otherwise
+        stage = stop.get("stage") or self._stage_outside_the_hosts(verdict)
         cause = printable(verdict.window.failure)
         return history.stop_keys(stop.get("stopped_at") or (), stage, cause, self._resume_command(verdict))
+
+    def _stage_outside_the_hosts(self, verdict: Verdict) -> str:
+        if not self.description.get("stores_state"):
+            return "plan" if verdict.outcome == "refused" else ""
+        # A maintenance that has ended can only have failed for an edit that a Sentinel has erased.
+        return "edits" if self.description["state"].get("ended_at") else "failback"
 
     def _unresolved_moves(self, verdict: Verdict) -> list[pending.Pending]:
         """Return the switchovers of this run whose outcome is unknown.

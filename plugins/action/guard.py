@@ -15,7 +15,9 @@ from typing import Any
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ..module_utils._input.inventory_names import entries_in
+from ..module_utils._input.lists import InputError, trimmed
 from ..module_utils._input.secrets import printable
+from ..module_utils._model.abridged import abridged
 from ..plugin_utils._action.locating import LocatingAction, cause_of
 from ..plugin_utils._action.window import WindowAction
 from ..plugin_utils._common.display import FULL_VERBOSITY, quiet, show
@@ -33,10 +35,12 @@ from ..plugin_utils._guard.options import Reader
 from ..plugin_utils._guard.other_hosts import OtherHosts
 from ..plugin_utils._guard.play_vars import write_borrowed_variables
 from ..plugin_utils._guard.request_line import understood
-from ..plugin_utils._guard.resolver import resolver_of
+from ..plugin_utils._guard.resolver import OptionError, resolver_of
 from ..plugin_utils._guard.selection import foreign_deployment, unverified
 from ..plugin_utils._guard.variables import Variables, evaluate
 from ..plugin_utils._roles.batch import refused
+from ..plugin_utils._roles.rolling.groups import RefusalError
+from ..plugin_utils._roles.rolling.reach import failed_hosts_message, hosts_to_skip
 
 ALL_MODULES = "group/redis_ha.sentinel.all"
 """The key of ``module_defaults`` for all modules of this collection.
@@ -102,12 +106,46 @@ class ActionModule(LocatingAction):
 
     def _select(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         play = play_of(self._task)
-        limit = Limit(
-            self._templar, Inventory(task_vars).variables(None, play=play), task_vars["ansible_play_hosts_all"]
-        )
+        hosts, play_vars = task_vars["ansible_play_hosts_all"], Inventory(task_vars).variables(None, play=play)
+        failed = set(hosts) - set(task_vars["ansible_play_hosts"])
+        limit = Limit(self._templar, play_vars, hosts, failed)
         selection = limit.choose()
         write_borrowed_variables(limit.borrowed(selection["chosen"], play.get_vars()))
+        if play_vars["redis_ha_playbook"] == "rolling_maintenance":
+            selection |= self._end_of_maintenance(task_vars, selection, failed)
         return selection
+
+    def _end_of_maintenance(
+        self, task_vars: dict[str, Any], selection: Mapping[str, Any], failed: set[str]
+    ) -> dict[str, Any]:
+        """Return the keys of the result that end a rolling maintenance before it asks a server; none if it goes on."""
+        ((host, deployment),) = selection["chosen"].items()
+        rivals = deployment["rivals"] if deployment else []
+        try:
+            skipped = [self._hosts_to_skip(task_vars, name) for name in (host, *rivals)]
+        except RefusalError as refusal:
+            return {"failed": True, "msg": printable(f"{refusal} Nothing was done.")}
+        if all(skipped):
+            names = dict.fromkeys(name for hosts in skipped for name in hosts)
+            line = f"Skipped, because --limit has no host of rolling_hosts: {abridged(names)}."
+            show(self._display, line)
+            return {"is_idle": True, "msg": line}
+        if host in failed:
+            hosts = [name for name in selection["limit"] if name in failed]
+            return {"failed": True, "msg": f"{failed_hosts_message(hosts)} Nothing was done."}
+        return {}
+
+    def _hosts_to_skip(self, task_vars: dict[str, Any], host: str) -> list[str]:
+        """Return ``rolling_hosts`` if, by the variables of ``host``, the limit leaves the maintenance nothing to do."""
+        inventory = Inventory(task_vars)
+        merged = {**inventory.borrowed(host), **inventory.variables(host, play=play_of(self._task))}
+        variables = Variables(self._templar.copy_with_new_env(available_variables=merged), merged)
+        try:
+            maintenance, asked = variables.value("rolling_maintenance_tasks"), variables.value("rolling_hosts")
+            return hosts_to_skip(trimmed(maintenance), asked, task_vars["groups"], task_vars["ansible_play_hosts_all"])
+        except (OptionError, InputError):
+            # The role's first task reports the invalid variable.
+            return []
 
     def _check(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         task_vars = with_earlier_results(task_vars, str(self._task.args.get("role", "")))

@@ -24,12 +24,14 @@ from ..plugin_utils._action.host_files import HostFiles
 from ..plugin_utils._action.upgrade import UpgradeAction
 from ..plugin_utils._common.files import replace_file
 from ..plugin_utils._common.results import DEFERRED, Result
+from ..plugin_utils._guard.selection import SELECTION
 from ..plugin_utils._records.health import Topology
 from ..plugin_utils._records.parser import parse, require_keys
 from ..plugin_utils._roles.kinds import kind_of
-from ..plugin_utils._roles.pending_edits import NO_MASTER, Answer, NodeFile, failures, start_faults
+from ..plugin_utils._roles.pending_edits import NodeFile, failures, start_faults
 from ..plugin_utils._roles.rolling.batch import Batch
 from ..plugin_utils._roles.rolling.config_set import NodeEdits, apply_edits
+from ..plugin_utils._roles.rolling.mending import mend
 from ..plugin_utils._roles.rolling.obstacles import too_late
 from ..plugin_utils._roles.rolling.restart import Restart
 from ..plugin_utils._roles.rolling.steps import Steps
@@ -38,7 +40,7 @@ from ..plugin_utils._roles.rolling.why import Why
 from ..plugin_utils._roles.window import failure_of
 
 TASK_FAILURES = "__rolling_task_failures"
-_STEPS_ON_FILES = ("copy_files", "put_back_files", "correct_roles")
+_STEPS_ON_FILES = ("copy_files", "put_back_files")
 _MAINTENANCE = ("upgrade", "restart", "start_servers")
 _KEPT_OF_A_FAILURE = ("failed", "unreachable", "changed", "warnings", "run_began_s", "dependents")
 _FORWARDED_RESULT_KEYS = ("warnings", "deprecations", "diff")
@@ -69,10 +71,10 @@ class ActionModule(UpgradeAction):
         Each list within the steps begins without what the one before has seen, as a task of its own would.
         """
         wanted, self._module_warnings_and_diff = list(self._task.args["steps"]), {}
-        own_steps = {"look": self.look, "upgrade": self.upgrade, "restart": self.restart, "images": self.images}
+        own_steps = {"look": self._look, "upgrade": self.upgrade, "restart": self.restart, "images": self.images}
         own_steps["start_servers"] = self.start_servers
         own_steps |= {it: functools.partial(self._reach_files, it) for it in _STEPS_ON_FILES}
-        own_steps |= {"plan": self._plan, "config_set": self._config_set}
+        own_steps |= {"plan": self._plan, "mend_files": self._mend_files, "config_set": self._config_set}
         if on_own_host := own_steps.get(str(wanted[0])):
             result = on_own_host()
             return self._deferred(result) if result.get("failed") and wanted[0] in _MAINTENANCE else result
@@ -118,12 +120,28 @@ class ActionModule(UpgradeAction):
             result.pop("is_late", None)
         return {**self._module_warnings_and_diff, **result}
 
+    def _look(self) -> dict[str, Any]:
+        return {**self.look(), "run_began_s": str(self.start["began_s"])}
+
+    def _looks(self) -> dict[str, Result]:
+        """Return what each host has shown. A host of the play that has not run that task has failed before it."""
+        looks = dict(self.value_of("__rolling_looks")["looks"])
+        is_limited = self.variables.get("ansible_limit")
+        of_the_play = self.variables[SELECTION]["limit"] if is_limited else looks
+        began_s = str(self.guard["began_s"])
+        for host, look in looks.items():
+            # A playbook may import the maintenance twice.
+            has_looked = bool(look) and look.get("run_began_s", began_s) == began_s
+            if not has_looked:
+                looks[host] = {"has_failed_earlier": host in of_the_play}
+        return looks
+
     def _plan(self) -> dict[str, Any]:
         """Look at the nodes' files, and show and return the plan. Record its start if nothing has to come first."""
         plan = json.loads(json.dumps(self._make_plan()))
         lines = [printable(line) for line in plan["lines"]]
         self.terminal.show_lines(lines)
-        is_ready = not (plan["refusal"] or self.guard["approval"]["is_needed"] or plan["wrong_roles"] or plan["to_set"])
+        is_ready = not (plan["refusal"] or self.guard["approval"]["is_needed"] or plan["to_mend"] or plan["to_set"])
         is_stored = is_ready and not (self.guard["check_mode"] or plan["keeps_state_file"])
         if is_stored and (failure := self.store_state(plan["state"])):
             return {"failed": True, "msg": failure}
@@ -131,7 +149,7 @@ class ActionModule(UpgradeAction):
 
     def _make_plan(self) -> dict[str, Any]:
         """Plan again with each answer of the hosts, because each plan tells what to ask them next."""
-        asked = {**self.value_of("__rolling_asked"), **self.value_of("__rolling_looks")}
+        asked = {**self.value_of("__rolling_asked"), "looks": self._looks()}
         asked |= {"answers": [], "running": {}, "start_faults": {}}
         # Only the look at the hosts has shown which files are mounted into containers.
         plan = decide(asked, "rolling_plan")
@@ -146,6 +164,10 @@ class ActionModule(UpgradeAction):
         plan = decide(asked, "rolling_plan")
         faults = start_faults(self._files, [file for file in files if file.address in plan["to_parse"]], running)
         return decide({**asked, "start_faults": faults}, "rolling_plan") if faults else plan
+
+    def _mend_files(self) -> dict[str, Any]:
+        plan = mend(json.loads(json.dumps(self.value_of("rolling_plan"))), self._run_module, self._files)
+        return {**plan, "refusal": self.mask(plan["refusal"]), "msg": []}
 
     def _config_set(self) -> dict[str, Any]:
         """Apply the edits that need no restart. Return the plan with what has changed, and any failure as its refusal."""
@@ -223,25 +245,16 @@ class ActionModule(UpgradeAction):
         return parse(Topology, self._run_module("topology_info", options))
 
     def _reach_files(self, step: str) -> dict[str, Any]:
-        """Copy, restore or correct the ``files`` in the variable ``__rolling_files``, after the plan or for the failback."""
+        """Copy or restore the ``files`` in the variable ``__rolling_files``, for the failback."""
         asked = self.value_of("__rolling_files")
         files = [parse(NodeFile, file) for file in asked["files"]]
         if step == "put_back_files" or not files:
             answers = self._files.run_script(dict.fromkeys(files, "put_back"))
-        elif step == "copy_files":
-            answers = self._files.copy(files, self._topology(asked["sentinels"], files).running)
         else:
-            answers = self._correct_roles(files, self._topology(asked["sentinels"], files))
+            answers = self._files.copy(files, self._topology(asked["sentinels"], files).running)
         if failure := failures(answers):
             return {"failed": True, "msg": f"Pending edits of configuration files may not have been kept on {failure}"}
         return {"changed": self._files.has_written}
-
-    def _correct_roles(self, files: Sequence[NodeFile], topology: Topology) -> list[Answer]:
-        # The roles may have changed while the plan was waiting for its approval.
-        rows = (row for view in topology.masters.values() for row in view.nodes if row.run_id)
-        roles = {row.address: row.replication.master or NO_MASTER for row in rows}
-        files = [it for it in files if roles.get(it.address) == it.master]
-        return [*self._files.copy(files, topology.running), *self._files.run_script(dict.fromkeys(files, "put_back"))]
 
     def _record_move(self, row: Result) -> None:
         """Store the result of a switchover at once, because its drain may go on for a while, and be interrupted.

@@ -36,5 +36,5 @@ class ActionModule(PollingAction):
 
     def is_end(self, seen: Mapping[str, Any], first: bool) -> bool:
         """Starting the watcher of a rolling maintenance takes one run of the module, and so do its other errands."""
-        has_errand = not {"_holds", "_sentinel_set", "_config_set"}.isdisjoint(self._task.args)
+        has_errand = not {"_holds", "_sentinel_set", "_sentinel_save", "_config_set"}.isdisjoint(self._task.args)
         return "watcher_file" in seen or has_errand or super().is_end(seen, first)

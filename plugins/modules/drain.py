@@ -75,6 +75,12 @@ options:
       - If the plan already shows that one master cannot be moved, none is moved.
     type: bool
     default: false
+  _edited:
+    description:
+      - Internal to the role rolling, and may change in any release. The settings in which a replica is expected to
+        differ from its master, because only the master has not restarted yet. They get no note.
+    type: list
+    elements: str
 seealso:
   - module: redis_ha.sentinel.failover
   - module: redis_ha.sentinel.topology_info
@@ -333,7 +339,7 @@ def drain_request(params: Mapping[str, Any], now_s: float = 0.0, find: FindServe
     hosts = read("hosts", read_hosts, params["hosts"])
     if not hosts:
         raise invalid("hosts is empty: name the hosts to drain")
-    each = move_request(params, now_s)
+    each = replace(move_request(params, now_s), edited=tuple(params.get("_edited") or ()))
     wanted = names(params["master_names"])
     read("master_names", require_entries, params["master_names"], wanted)
     targets = {}

@@ -69,6 +69,12 @@ options:
       - Internal to the role rolling, and may change in any release. Instead of waiting, send each of these Sentinels
         C(SENTINEL SET) with each of its lists of arguments.
     type: dict
+  _sentinel_save:
+    description:
+      - Internal to the role rolling, and may change in any release. Instead of waiting, send each of these Sentinels
+        C(SENTINEL FLUSHCONFIG).
+    type: list
+    elements: str
   _config_set:
     description:
       - Internal to the role rolling, and may change in any release. Instead of waiting, send each C(node) in turn
@@ -176,7 +182,7 @@ from ..module_utils._client.logins import with_login_errors
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.second_master import demote
 from ..module_utils._client.snapshots import take_snapshots, watched_masters
-from ..module_utils._model.errors import LinkError, RefusedError
+from ..module_utils._model.errors import LinkError, RefusedError, ServerError
 from ..module_utils._model.snapshot import Snapshot
 from ..module_utils._restart.holds import end_holds
 from ..module_utils._restart.main import begin_watch, end_watch, save_held
@@ -275,6 +281,8 @@ def _instead_of_waiting(params: Mapping[str, Any], pool: ConnectionPool) -> dict
         if "run_ids" in holds:
             return end_holds(pool, params["rewrite_config"], **holds)
         return save_held(pool, params["timeout"], **holds)
+    if sentinels := params.get("_sentinel_save"):
+        return _save_sentinels(pool, sentinels)
     for sentinel, commands in (params["_sentinel_set"] or {}).items():
         (address,) = addresses("_sentinel_set", [sentinel])
         pool.sentinel(address).query_many([("SENTINEL", "SET", *it) for it in commands])
@@ -283,6 +291,15 @@ def _instead_of_waiting(params: Mapping[str, Any], pool: ConnectionPool) -> dict
         (address,) = addresses("_config_set", [setting["node"]])
         pool.node(address).query("CONFIG", "SET", setting["name"], setting["value"])
     return {"changed": True} if params["_sentinel_set"] or params["_config_set"] else {}
+
+
+def _save_sentinels(pool: ConnectionPool, sentinels: list[str]) -> dict[str, Any]:
+    """Let each Sentinel save its file. One that cannot must not keep the others from it."""
+    answers = pool.gather(
+        addresses("_sentinel_save", sentinels), lambda address: pool.sentinel(address).query("SENTINEL", "FLUSHCONFIG")
+    )
+    faults = {str(address): answer.message for address, answer in answers.items() if isinstance(answer, ServerError)}
+    return {"changed": len(faults) < len(answers), "faults": faults}
 
 
 def seen(snapshots: Mapping[str, Snapshot], rows: list[Missing]) -> dict[str, Any]:

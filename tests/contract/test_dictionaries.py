@@ -59,7 +59,6 @@ KEYS = {
     "rolling/main __rolling_servers": ["servers", "unmatched_pids"],
     "rolling/main __rolling_start": ["name", "planner", "options", "began_s", "is_dry_run", "is_maintained", "digest"],
     "rolling/give_back __rolling_files": ["files", "sentinels"],
-    "rolling/approval __rolling_files": ["files", "sentinels"],
     "rolling/main _health": ["master_names", "phase", "patience_s"],
     "recover/main __recover_run.plan": ["planned"],
     "replace_host/main __replace_host_results.task_file": ["notes"],
@@ -161,7 +160,7 @@ def test_run_with_a_misspelt_key_fails_and_names_it():
 def test_rolling_role_names_every_step_and_no_other():
     text = ROLLING_TASKS + (ROLES / "rolling/vars/main.yml").read_text()
     named = set(", ".join(re.findall(r"(?:steps\w*:|  -) \[(.*)\]", text)).split(", "))
-    steps = {*STEPS, "plan", "config_set", "copy_files", "put_back_files", "correct_roles", "start_servers"}
+    steps = {*STEPS, "plan", "config_set", "copy_files", "put_back_files", "mend_files", "start_servers"}
     assert (
         named - {"look", "upgrade", "restart", "images", "await_start", "save_held", "explain", "stop"},
         set(ALWAYS) - steps,

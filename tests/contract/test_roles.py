@@ -251,7 +251,7 @@ def test_failover_drain_and_check_roles_forward_module_options() -> None:
     passed = {name: set(options) for name, options in calls(ROOT / "roles/failover/tasks/redis_ha_move.yml")}
     assert passed == {"failover": set(FAILOVER) - set(MOVE)}
     passed = {name: set(options) for name, options in calls(ROOT / "roles/drain/tasks/module.yml")}
-    assert passed == {"drain": set(DRAIN) - set(MOVE)}
+    assert passed == {"drain": set(DRAIN) - set(MOVE) - {"_edited"}}
     passed = {name: set(options) for name, options in calls(ROOT / "roles/precheck/tasks/check.yml")}
     assert passed["health_check"] == set(HEALTH) - {"baseline"}
     passed = {name: set(options) for name, options in calls(ROOT / "roles/postcheck/tasks/wait.yml")}

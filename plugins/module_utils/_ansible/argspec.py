@@ -32,6 +32,7 @@ DRAIN: dict[str, dict[str, Any]] = {
     "targets": {"type": "dict", "default": {}},
     "max_parallel": {"type": "int", "default": 4},
     "stop_on_failure": {"type": "bool", "default": False},
+    "_edited": {"type": "list", "elements": "str"},
     **MOVE,
 }
 """The options of ``drain`` alone."""
@@ -126,6 +127,7 @@ SERVERS: dict[str, dict[str, Any]] = {
     "_watch": {"type": "dict"},
     "_holds": {"type": "dict"},
     "_sentinel_set": {"type": "dict"},
+    "_sentinel_save": {"type": "list", "elements": "str"},
     "_config_set": {"type": "list", "elements": "dict"},
     **WAITING,
 }

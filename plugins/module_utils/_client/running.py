@@ -14,6 +14,7 @@ from typing import Any
 
 from .._host.directives import Line, login_with, values_of
 from .._host.saved_values import Node
+from .._host.sentinel_file import ADDRESS, EPOCH, MY_ID, SETTABLE
 from .._model.address import Address
 from .._model.errors import ServerError
 from .._model.hold import is_held
@@ -24,7 +25,6 @@ from .._model.snapshot import NodeView, Snapshot
 from .pool import ConnectionPool
 from .users import read_users
 
-_OF_A_SENTINEL = ("down-after-milliseconds", "failover-timeout", "parallel-syncs", "quorum")
 _SETS_SETTINGS = frozenset({"config|set", "config|resetstat"})
 _SETS_USERS = _SETS_SETTINGS | {"acl|setuser", "acl|deluser", "acl|load"}
 
@@ -85,5 +85,16 @@ def _of_node(pool: ConnectionPool, node: NodeView, salt: str) -> dict[str, Any]:
 
 
 def _of_sentinel(pool: ConnectionPool, address: Address) -> dict[str, Any]:
-    masters = map(_pairs, pool.sentinel(address).query("SENTINEL", "MASTERS"))
-    return {f"{it['name']} {option}": str(it[option]) for it in masters for option in _OF_A_SENTINEL}
+    questions: list[tuple[object, ...]] = [("SENTINEL", "MASTERS"), ("SENTINEL", "MYID")]
+    masters, my_id = pool.sentinel(address).query_many(questions, keep_errors=True)
+    if not isinstance(masters, list):
+        return {}
+    # Redis 6.0 lacks that command, and an ACL may deny it.
+    running = {MY_ID: my_id} if isinstance(my_id, str) else {}
+    for master in map(_pairs, masters):
+        name = master["name"]
+        running.update({f"{name} {option}": str(master[option]) for option in (*SETTABLE, EPOCH)})
+        # During its failover, a Sentinel saves the new master, and still reports the old one here.
+        if "failover_in_progress" not in master["flags"]:
+            running[f"{name} {ADDRESS}"] = f"{master['ip']} {master['port']}"
+    return running

@@ -22,7 +22,7 @@ from .note import Note
 from .processes import Processes
 from .save_lines import joined_text, with_one_save_line
 from .saved_values import Node, saved_values, sets_default_user, values_after_restart
-from .sentinel_file import overrides_requirepass, sentinel_edits
+from .sentinel_file import compare_sentinel
 from .start_check import start_fault
 from .units import Units
 
@@ -44,9 +44,7 @@ def _answer(machine: Machine, processes: Processes, units: Units, asked: Mapping
     if not (launch.pid and machine.may(asked["file"], os.R_OK)):
         return {"fault": "the server's process or its file is out of reach"}
     if asked["is_sentinel"]:
-        lines = parse(machine.read(asked["file"]))
-        edits = [edit._asdict() for edit in sentinel_edits(lines, asked["running"])]
-        return {"differences": edits, "ignores_requirepass": overrides_requirepass(lines)}
+        return compare_sentinel(machine, launch, asked)
     node_files = _NodeFiles(machine, asked["file"], launch, Node(**asked["running"]))
     if asked["action"] == CHECK_START:
         return {"start_fault": start_fault(machine, units, launch, node_files.read(asked["file"]), node_files.node)}

@@ -26,6 +26,7 @@ class Request:
             this particular master.
         is_proposal: Whether a drain chose ``target`` only to spread the masters, so that another replica will do.
         is_late: Whether ``not_after`` had already passed when the run began.
+        edited: The settings that the old master's restart is about to change, so that a difference is no news.
     """
 
     master_name: str
@@ -50,6 +51,7 @@ class Request:
     prefer: tuple[str, ...] = ()
     disconnect_clients: str = AUTO
     client_libraries: tuple[str, ...] = ()
+    edited: tuple[str, ...] = ()
 
 
 def understood(request: Request) -> str:

@@ -170,7 +170,7 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsub
             *_risks_to_data(snapshot, old_master, compared[target.address]),
             *_without_successor(snapshot, old_master, target.address, eligibility),
             *_with_older_successors(snapshot, old_master, target.address, eligibility),
-            *_notes_on(compared[target.address]),
+            *_notes_on(request, compared[target.address]),
         ),
         # The priority of a hidden replica cannot be raised, so it has to be waited for.
         unsuited=tuple(
@@ -275,9 +275,11 @@ def _aof_warning(replica: Address) -> str:
     )
 
 
-def _notes_on(target: Comparison) -> list[str]:
+def _notes_on(request: Request, target: Comparison) -> list[str]:
     """Return notes on how the replica to promote differs from the master, and on what could not be compared."""
-    others = [it for it in target.differences if not it.prevents_failback]
+    # The setting may be a part of a user, as in "keys of user app".
+    unexpected = [row for row in target.differences if row.setting.rpartition(" of ")[2] not in request.edited]
+    others = [difference for difference in unexpected if not difference.prevents_failback]
     notes = [f"before the switchover, {target.address} {DIFFERS} {described(others)}"] if others else []
     if one_way := [it for it in target.differences if it.prevents_failback]:
         check = as_check(target.address, one_way, WARNING)

@@ -115,6 +115,7 @@ class HostFiles:
                     "pid": str(file.pid),
                     "is_sentinel": file.is_sentinel,
                     "action": action,
+                    "began_at": file.began_at,
                 }
                 asked |= {"container": file.in_container.partition(" ")[0], "has_left_copy": file in left}
                 asked |= {"running": values if file.is_sentinel else {**values, "salt": self.salt}}

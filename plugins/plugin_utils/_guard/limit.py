@@ -30,6 +30,7 @@ from .resolver import OptionError, Resolver
 from .selection import OFFLINE_PLAYBOOKS, SELECTION, SelectedHost, select
 from .variables import Variables, evaluate
 
+NO_HOST = "!all"
 SENTINELS = ("sentinels", "redis_ha_sentinels")
 SINGLE_MASTER_PLAYBOOKS = ("status", "precheck", "postcheck", "failover", "drill", "recover")
 """The playbooks that use a ``master_name`` set in the inventory."""
@@ -67,6 +68,8 @@ def chosen_hosts(play_vars: Mapping[str, Any], templar: Any) -> list[str]:
         defaults = {name: value for role in catalog.ROLES for name, value in catalog.role_defaults(role).items()}
         set_by_the_play = [name for name in play_vars if name not in defaults or play_vars[name] != defaults[name]]
         write_borrowed_variables(limit.borrowed(selection["chosen"], set_by_the_play), selection)
+    if _has_nothing_to_do(play_vars):
+        return [NO_HOST]
     return [_as_pattern(host) for host in _chosen(play_vars)] or play_hosts(play_vars)
 
 
@@ -75,18 +78,27 @@ def rolling_plan(play_vars: Mapping[str, Any]) -> dict[str, list[Any]]:
 
     ``found`` has the hosts to look at, and ``hosts`` and ``serial`` those to maintain, which are none in a dry run.
     """
+    if _has_nothing_to_do(play_vars):
+        return {"found": [NO_HOST], "hosts": [NO_HOST], "serial": [1]}
     host = next(iter(_chosen(play_vars)), CONTROLLER)
     variables = play_vars["hostvars"].raw_get(host) if "hostvars" in play_vars else {}
     plan = variables.get("rolling_plan", {})
     order = () if variables.get("__rolling_guard", {}).get("check_mode", True) else plan.get("order", ())
     hosts = {"found": plan.get("hosts", ()), "hosts": order}
-    patterns = {keyword: [*map(_as_pattern, names)] or ["!all"] for keyword, names in hosts.items()}
+    patterns = {keyword: [*map(_as_pattern, names)] or [NO_HOST] for keyword, names in hosts.items()}
     return {**patterns, "serial": plan.get("serial") or [1]}
 
 
 def tied_to_ungrouped(play_vars: Mapping[str, Any]) -> list[str]:
     """Return the hosts that would lose the variables of ``ungrouped``, such as their login, if they joined a group."""
     return list(play_vars["groups"]["ungrouped"]) if Inventory(play_vars).has_variables("ungrouped") else []
+
+
+def _has_nothing_to_do(play_vars: Mapping[str, Any]) -> bool:
+    """Return whether the playbook's first play has found that the limit has none of the hosts to maintain."""
+    if not play_vars.get("ansible_limit") or play_vars.get("hostvars") is None:
+        return False
+    return any(selection.get("is_idle") for selection in _registered(play_vars))
 
 
 def _chosen(play_vars: Mapping[str, Any]) -> Collection[str]:
@@ -140,9 +152,13 @@ class Limit:
         templar: The templar of the task.
         play_vars: The variables of the play, without those of a host.
         hosts: The hosts of the limit.
+        failed: Those of them that have failed in an earlier play, and on which Ansible runs no task.
     """
 
-    def __init__(self, templar: Any, play_vars: Mapping[str, Any], hosts: Sequence[str]) -> None:
+    def __init__(
+        self, templar: Any, play_vars: Mapping[str, Any], hosts: Sequence[str], failed: Collection[str] = ()
+    ) -> None:
+        self._failed = failed
         self._templar, self._play_vars, self._playbook = templar, play_vars, str(play_vars["redis_ha_playbook"])
         self._inventory = Inventory(play_vars)
         self._selected = [name for name in hosts if name != CONTROLLER and name in play_vars["groups"]["all"]]
@@ -161,7 +177,7 @@ class Limit:
         """
         if not self._selected or self._playbook in OFFLINE_PLAYBOOKS:
             return {"limit": [], "chosen": dict.fromkeys(self._controller or self._selected[:1], False)}
-        selections = select([self._describe_host(name) for name in self._selected])
+        selections = select([self._describe_host(name) for name in self._selected], self._failed)
         chosen = {
             selection.hosts[0]: selection for selection in selections[: None if self._playbook == "status" else 1]
         }

@@ -8,7 +8,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -20,6 +20,7 @@ SELECTION = "__redis_ha_selection"
 """The variable in which a playbook's first play registers how it resolved ``--limit``.
 
 ``limit`` lists the matched hosts, and ``chosen`` maps each host on which the playbook runs to its :class:`Selection`.
+With ``is_idle``, the limit has none of the hosts to maintain, and the later plays run nowhere.
 """
 
 
@@ -68,10 +69,11 @@ def selection_in(task_vars: Mapping[str, Any]) -> Selection | None:
     return Selection(**fields) if fields else None
 
 
-def select(hosts: Sequence[SelectedHost]) -> list[Selection]:
+def select(hosts: Sequence[SelectedHost], failed: Collection[str] = ()) -> list[Selection]:
     """Group the hosts by their Sentinels and master name.
 
-    A host that lacks either does not count as a separate deployment.
+    A host that lacks either does not count as a separate deployment. The ``failed`` hosts can run no task, so they
+    come last.
     """
     deployments: dict[tuple[tuple[str, ...], str], list[SelectedHost]] = {}
     master_names = {host.sentinels: host.master_name for host in hosts if host.master_name}
@@ -80,6 +82,8 @@ def select(hosts: Sequence[SelectedHost]) -> list[Selection]:
             host
         )
     ranked = [sorted(members, key=_play_host_sort_key, reverse=True) for members in deployments.values()]
+    for members in ranked:
+        members.sort(key=lambda host: host.name in failed)
     return [
         Selection(
             hosts=[host.name for host in members],

@@ -35,6 +35,7 @@ class NodeFile:
         in_container: ``ENGINE/NAME PATH``, if the node runs in a container and sees the file there as ``PATH``.
         master: The address to write into the file as ``replicaof``, or ``NO_MASTER``. If empty, the saved role stays.
         address: The server's own address.
+        began_at: For a Sentinel, the start of the maintenance for which its lines are noted. If empty, they are not.
     """
 
     host: str
@@ -44,6 +45,7 @@ class NodeFile:
     master: str = ""
     address: str = ""
     is_sentinel: bool = False
+    began_at: str = ""
 
 
 @dataclass(frozen=True)
@@ -106,6 +108,8 @@ class Comparison:
         has_command_line: Whether its unit or container shows all options that override the file.
         shadowed: The settings of included files that an earlier rewrite has overridden in the main file.
         verdict: The script's action for the copy that a killed run has left.
+        is_overwritten: Whether a sentinel.conf has lost what its Sentinel saved there: its id, a master or an epoch.
+        erased: The directives of a sentinel.conf that have changed since this maintenance last looked at it.
     """
 
     fault: str = ""
@@ -126,6 +130,8 @@ class Comparison:
     has_command_line: bool = False
     shadowed: tuple[str, ...] = ()
     verdict: str = ""
+    is_overwritten: bool = False
+    erased: tuple[str, ...] = ()
 
     @property
     def turns_on_aof(self) -> bool:

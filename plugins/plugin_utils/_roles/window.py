@@ -23,6 +23,7 @@ from .._records.parser import parse
 from .._terminal.moves import master_lines
 from .kinds import kind_of
 from .rolling import changed_settings, packages, servers
+from .rolling.containers import is_container
 from .rolling.servers import Outcome
 from .rolling.watch import lost_masters
 
@@ -69,6 +70,7 @@ class Window:
     hosts: tuple[str, ...] = ()
     done: tuple[str, ...] = ()
     skipped: tuple[str, ...] = ()
+    left_out: tuple[str, ...] = ()
     down_servers: tuple[str, ...] = ()
     in_hand: tuple[str, ...] = ()
     visits: tuple[Result, ...] = ()
@@ -146,11 +148,12 @@ def read_window(description: Result, master_name: str = "", check_mode: bool = F
         check_mode=check_mode,
         moves=tuple(_not_begun(move) if move.outcome == "planned" and not check_mode else move for move in moves),
         recorded=tuple(map(read_move, state.get("moves") or ())),
-        failure=failure_of(description.get("failure")),
+        failure=failure_of(description.get("failure")) or _erased_edits(state),
         is_open_ended=any(not {"masters", "outcome", "error"} & result.keys() for result in results),
         hosts=tuple(state.get("hosts") or ()),
         done=tuple(state.get("done") or ()),
         skipped=tuple(state.get("skipped") or ()),
+        left_out=tuple(state.get("left_out") or ()),
         down_servers=tuple(state.get("down_servers") or ()),
         in_hand=tuple(state.get("in_hand") or ()),
         visits=tuple(state.get("visits") or ()),
@@ -159,6 +162,34 @@ def read_window(description: Result, master_name: str = "", check_mode: bool = F
         maintenance=state.get("maintenance") or "",
         **{key: state.get(key) or {} for key in ("packages", "installed", "old_images", "images", "settings")},
     )
+
+
+def _erased_edits(state: Result) -> str:
+    """Return the error of a rolling maintenance that is over, but has restarted a Sentinel without an edit of its file.
+
+    Stopping earlier would not have brought the edit back, and would have left the other hosts undone.
+    """
+    if not state.get("ended_at"):
+        return ""
+    sentences = []
+    for server in (parse(Outcome, row) for row in state.get("servers") or ()):
+        directives = state.get("erased", {}).get(server.address)
+        if server.restarted and directives:
+            command = _restart_command(state.get("units", {}).get(server.address, ""))
+            sentences.append(
+                f"On {server.host}, Sentinel {server.address} has restarted without the edit of {', '.join(directives)}, "
+                f"which was gone from its file. Make that edit again, and at once restart only that Sentinel{command}."
+            )
+    if sentences:
+        sentences.append("A Sentinel erases pending edits whenever it saves its file, as at each switchover.")
+    return "\n".join(sentences)
+
+
+def _restart_command(service: str) -> str:
+    if is_container(service):
+        engine, _slash, name = service.partition("/")
+        return f", with `{engine} restart {name}`"
+    return f", with `systemctl restart {service}`" if service else ""
 
 
 def masked(value: Any, mask: Mask, key: str = "") -> Any:
@@ -312,10 +343,21 @@ def _hosts(window: Window) -> str:
 
 
 def _left_alone(window: Window) -> list[str]:
-    installs = kind_of(window.maintenance).installs
-    why = f"Left alone, because {packages.OFFERS_NOTHING}" if installs else "Up to date, and left alone"
-    facts = {why: window.skipped, "Stopped or unreachable, and left so": window.down_servers}
+    facts = {
+        _why_skipped(window): window.skipped,
+        "Outside --limit, and left alone": window.left_out,
+        "Stopped or unreachable, and left so": window.down_servers,
+    }
     return [f"{fact}: {', '.join(names)}." for fact, names in facts.items() if names]
+
+
+def _why_skipped(window: Window) -> str:
+    if kind_of(window.maintenance).installs:
+        return f"Left alone, because {packages.OFFERS_NOTHING}"
+    if window.check_mode:
+        # The tasks before may have shown an edit that they did not write.
+        return "Not due by the files that are on disk now"
+    return "Up to date, and left alone"
 
 
 def _counted_as(move: Move, role: str) -> str:

@@ -23,14 +23,9 @@
     __window_plans_again: false
   when: __rolling_guard.approval.is_needed
 
-- name: Write each node's role into its file
-  redis_ha.sentinel.rolling_steps:
-    steps: [correct_roles]
-  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
-  become: false
-  vars:
-    __rolling_files: {files: "{{ rolling_plan.wrong_roles }}", sentinels: "{{ rolling_plan.sentinels }}"}
-  when: rolling_plan.wrong_roles | length > 0 and not __rolling_guard.check_mode
+- name: Go on to the files that would undo the deployment
+  ansible.builtin.include_tasks: redis_ha_mend.yml
+  when: rolling_plan.to_mend | length > 0 and not __rolling_guard.check_mode
 
 - name: Record the start of the maintenance
   redis_ha.sentinel.record_moves:

@@ -30,6 +30,7 @@ __rolling_asked:
   groups: "{{ groups }}"
   selected: "{{ __redis_ha_selection.limit | default([]) }}"
   serial: "{{ __rolling_options.serial }}"
+  is_dry_run: "{{ __rolling_guard.check_mode }}"
   give_back: "{{ __rolling_options.give_back }}"
   min_replicas: "{{ __rolling_options.min_replicas }}"
   waivers: "{{ __rolling_waivers }}"

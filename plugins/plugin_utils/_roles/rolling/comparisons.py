@@ -28,6 +28,7 @@ from .blocked_replicas import (
 )
 from .changed_settings import changed_settings
 from .edits import files_of
+from .erased import files_of_sentinels, note_erased
 from .losses import Change, Stock, changes_between, losses, refused_questions, seen_from_hosts, stock_before
 from .restarts import harm_done
 from .state_file import finish
@@ -119,9 +120,13 @@ def check_takeover(turn: Turn) -> None:
 def check_folders(turn: Turn) -> None:
     """Check that the nodes may still write their files. The look also notes the files from which they have started."""
     topology, batch = turn.seen or turn.topology(_running=list(turn.batch.servers)), turn.batch
-    nodes = [it for group in turn.groups(topology) for it in group.on(batch.hosts)]
+    groups = turn.groups(topology)
+    nodes = [it for group in groups for it in group.on(batch.hosts)]
     nodes = [it for it in nodes if it.address in turn.record.saving or it.host in batch.edits.hosts]
-    answers = turn.files.look(files_of(nodes, batch.hosts), topology.running, writes_note=True)
+    # The switchover has come after the last look at the Sentinels' files, and has made them save those.
+    sentinels = files_of_sentinels(turn, groups) if turn.plan.moves else []
+    answers = turn.files.look([*files_of(nodes, batch.hosts), *sentinels], topology.running, writes_note=True)
+    note_erased(turn, answers)
     _note_settings(turn, answers, topology)
     _stop_for_losses(turn, changes_between(turn.record.before, seen_from_hosts(nodes, answers), {}))
 
@@ -134,6 +139,7 @@ def _note_settings(turn: Turn, answers: Iterable[Answer], topology: Topology) ->
     differences = {
         node: [row for row in record.differences.get(node, ()) if row.runs or seen.has_command_line]
         for node, seen in comparisons.items()
+        if not seen.is_sentinel
     }
     changed = changed_settings(differences, topology.running)
     settings = dict(record.settings)

@@ -18,7 +18,8 @@ from typing import Any, Callable
 
 from ..._records.health import Topology
 from ..pending_edits import failures
-from .edits import files_of, sentinel_files
+from .edits import files_of
+from .erased import files_of_sentinels, judge_before_restart
 from .groups import MasterGroup, Node
 from .restarts import stop_for_foreseen_harm
 from .state_file import with_differences
@@ -39,10 +40,15 @@ def copy_without_hook(turn: Turn) -> None:
 def copy_to_drain(turn: Turn) -> None:
     """Back up the files that the cordon or the switchovers will rewrite."""
     hosts = turn.batch.hosts
+    if not (turn.plan.touched and turn.batch.edits.hosts):
+        _look_at_sentinels(turn)
     if turn.plan.touched:
         stop_for_foreseen_harm(turn)
         groups = _copy(
-            turn, lambda group: group.nodes if group.master_on(hosts) else group.on(hosts), turn.batch.servers
+            turn,
+            lambda group: group.nodes if group.master_on(hosts) else group.on(hosts),
+            turn.batch.servers,
+            is_before_restart=True,
         )
         if not turn.options["cordon"] and not any(group.master_on(hosts) for group in groups):
             # Nothing will rewrite these files. They only need their roles, and this task has just asked for those.
@@ -71,7 +77,23 @@ def copy_to_uncordon(turn: Turn) -> None:
         _copy(turn, lambda group: group.on(turn.batch.hosts), turn.batch.servers)
 
 
-def _copy(turn: Turn, rewritten: Callable[[MasterGroup], Iterable[Node]], servers: Sequence[str]) -> list[MasterGroup]:
+def _look_at_sentinels(turn: Turn) -> None:
+    """Judge the Sentinels' files on hosts that have no redis.conf to copy."""
+    batch = turn.batch
+    if set(batch.servers).isdisjoint(batch.edits.sentinels):
+        return
+    topology = _topology(turn, _running=list(batch.servers))
+    files = files_of_sentinels(turn, turn.groups(topology))
+    answers = turn.files.look(files, topology.running, writes_note=False)
+    judge_before_restart(turn, files, answers, topology.running)
+
+
+def _copy(
+    turn: Turn,
+    rewritten: Callable[[MasterGroup], Iterable[Node]],
+    servers: Sequence[str],
+    is_before_restart: bool = False,
+) -> list[MasterGroup]:
     """Back up redis.conf, so that CONFIG REWRITE cannot erase the user's edits, and note what a restart would drop.
 
     ``rewritten`` selects the affected nodes of each master. They share a master with one of the ``servers``, if there
@@ -84,7 +106,9 @@ def _copy(turn: Turn, rewritten: Callable[[MasterGroup], Iterable[Node]], server
     groups = turn.groups(topology)
     nodes = [node for group in groups for node in rewritten(group) if node.host in hosts and node.config_file]
     turn.progress.copied = tuple(nodes)
-    sentinels = sentinel_files(groups, set(hosts) & set(batch.hosts), batch.edits.mounts)
+    sentinels = files_of_sentinels(turn, groups)
+    if not is_before_restart:
+        sentinels = [replace(file, began_at="") for file in sentinels]
     answers = turn.files.copy([*files_of(nodes, hosts), *sentinels], topology.running)
     turn.record = with_differences(turn.record, answers, batch.hosts)
     comparisons = {address: seen for answer in answers for address, seen in answer.comparisons.items()}
@@ -95,6 +119,8 @@ def _copy(turn: Turn, rewritten: Callable[[MasterGroup], Iterable[Node]], server
     writable = (node for node in own if node.config_file not in batch.edits.read_only.get(node.host, ()))
     turn.progress.save_lines = {node.address: own[node].save_line for node in writable if own[node].save_line}
     turn.stop_if("edits", failures(answers))
+    if is_before_restart:
+        judge_before_restart(turn, sentinels, answers, topology.running)
     return groups
 
 

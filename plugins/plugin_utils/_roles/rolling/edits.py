@@ -31,7 +31,8 @@ class Edits:
     """The hosts whose edits of redis.conf can be kept.
 
     By host, it also has the ``read_only`` files, those ``lent`` a role, and the ``roleless`` ones, which name no master.
-    ``mounts`` has those of the nodes in containers, by address.
+    ``mounts`` has those of the nodes in containers, by address. ``sentinels`` has the Sentinels whose files the plan
+    could compare.
     """
 
     hosts: tuple[str, ...]
@@ -39,6 +40,7 @@ class Edits:
     read_only: Mapping[str, tuple[str, ...]]
     roleless: Mapping[str, tuple[str, ...]]
     mounts: Mapping[str, Mount]
+    sentinels: tuple[str, ...]
 
 
 def find_mounts(looks: Iterable[Look]) -> dict[str, Mount]:
@@ -75,12 +77,16 @@ def files_of(
 
 
 def sentinel_files(
-    groups: Iterable[MasterGroup], hosts: Collection[str], mounts: Mapping[str, Mount]
+    groups: Iterable[MasterGroup], hosts: Collection[str], mounts: Mapping[str, Mount], began_at: str = ""
 ) -> list[NodeFile]:
-    """Return the files of the Sentinels on ``hosts``."""
+    """Return the files of the Sentinels on ``hosts``. ``began_at`` is the field of ``NodeFile``."""
     sentinels = {it.address: it for group in groups for it in group.sentinels if it.host in hosts and it.config_file}
-    places = ((it, mounts.get(it.address, Mount(it.config_file, ""))) for it in sentinels.values())
-    return [NodeFile(it.host, at.file, it.process.pid, at.in_container, "", it.address, True) for it, at in places]
+    files = []
+    for address, sentinel in sentinels.items():
+        mount = mounts.get(address, Mount(sentinel.config_file, ""))
+        pid = sentinel.process.pid
+        files.append(NodeFile(sentinel.host, mount.file, pid, mount.in_container, "", address, True, began_at))
+    return files
 
 
 def survey(
@@ -91,10 +97,12 @@ def survey(
     ``answers`` are the results of inspecting the files with the script. Return the fields of ``Edits`` with
     ``are_copied`` (whether a killed run has left backups), and the lines to print in the plan.
     """
+    comparisons = {address: seen for answer in answers for address, seen in answer.comparisons.items()}
     answers = [it for it in answers if it.item.action != "compare"]
     out_of_reach = {answer.item.host for answer in answers if answer.failure or not answer.files.kept}
     return {
         "hosts": [host for host in hosts if host not in out_of_reach],
+        "sentinels": [address for address, seen in comparisons.items() if seen.is_sentinel and not seen.fault],
         "are_copied": any(answer.files.copied for answer in answers),
         "lent": {answer.item.host: list(answer.files.lendable) for answer in answers if answer.files.lendable},
         "read_only": {answer.item.host: list(answer.files.read_only) for answer in answers if answer.files.read_only},

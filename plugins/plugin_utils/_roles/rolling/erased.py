@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The step for the edits that a Sentinel has erased from its file.
+"""The edits that a Sentinel has erased from its file.
+
+A Sentinel reports four options, and the run restores those. Of any other line, its host can only tell that it is gone.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -9,11 +11,62 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import shlex
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
+from ....module_utils._input.secrets import printable
+from ..._common.results import Result
 from ..._records.parser import parse
 from ..._records.task import TaskResult
+from ..kinds import kind_of
+from ..pending_edits import Answer, NodeFile
+from .edits import sentinel_files
+from .groups import MasterGroup
+from .overwritten import not_saved, overwritten_files, save_again, saved_again
 from .turn import Turn
+
+
+def files_of_sentinels(turn: Turn, groups: Iterable[MasterGroup]) -> list[NodeFile]:
+    """Return the files of the Sentinels on the hosts that the run can reach. Each look at them renews their notes."""
+    edits = turn.batch.edits
+    files = sentinel_files(groups, turn.batch.hosts, edits.mounts, turn.record.began_at)
+    return [file for file in files if file.host in edits.hosts or file.address in edits.sentinels]
+
+
+def judge_before_restart(turn: Turn, files: Sequence[NodeFile], answers: Sequence[Answer], running: Result) -> None:
+    """Note the edits that are gone since the plan, and let no Sentinel restart from a file that was overwritten since."""
+    note_erased(turn, answers)
+    overwritten = overwritten_files(files, answers)
+    causes = save_again(overwritten, turn.run_module, turn.files, running)
+    if saved := [file for file in overwritten if file not in causes]:
+        turn.show([f"Warning: {sentence}" for sentence in saved_again(saved)])
+    turn.stop_if("look", " ".join(not_saved(causes)))
+
+
+def note_erased(turn: Turn, answers: Sequence[Answer]) -> None:
+    """Record the erased edits, for which the run fails at its end. If something else may have changed the lines, warn."""
+    kind = kind_of(turn.record.maintenance)
+    has_hooks = turn.options["before_tasks"] or turn.options["after_tasks"]
+    if has_hooks or not (kind.only_restarts or kind.reboots):
+        if warnings := possibly_erased(answers):
+            turn.show([f"Warning: {warning}" for warning in warnings])
+        return
+    erased = dict(turn.record.erased)
+    for address, seen in (pair for answer in answers for pair in answer.comparisons.items()):
+        if seen.erased:
+            erased[address] = tuple(sorted({*erased.get(address, ()), *seen.erased}))
+    turn.record = replace(turn.record, erased=erased)
+
+
+def possibly_erased(answers: Iterable[Answer]) -> list[str]:
+    """Name the lines that have changed, if the operator, the user's tasks or a new version may have done that."""
+    return [
+        f"On {answer.item.host}, {printable(', '.join(seen.erased))} in sentinel.conf has changed since the maintenance "
+        "began. If Sentinel has erased an edit, make it again, and restart only that Sentinel."
+        for answer in answers
+        for seen in answer.comparisons.values()
+        if seen.erased
+    ]
 
 
 def restore_sentinel_edits(turn: Turn) -> None:

@@ -136,7 +136,8 @@ class Look:
         refusals: Cause and remedy for each variable and task file on which the run is sure to fail.
         doubts: Those for their other faults.
         has_answered: Whether the host has shown its ``facts``.
-        fault: Why it has not. ``msg`` has Ansible's message, also if the task has failed in another way.
+        has_failed_earlier: Whether Ansible has dropped the host before this run, so that nothing else is known.
+        fault: Why it has not answered. ``msg`` has Ansible's message, also if the task has failed in another way.
     """
 
     maintenance: str
@@ -159,6 +160,7 @@ class Look:
     refusals: tuple[str, ...]
     doubts: tuple[str, ...]
     has_answered: bool
+    has_failed_earlier: bool
     facts: Facts
     fault: str
     msg: Message

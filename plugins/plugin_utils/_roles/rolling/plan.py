@@ -26,7 +26,7 @@ from ..._records.parser import parse
 from ..checks import CURED_BY_A_MOVE
 from ..differences import erased_sentinel_edits, ignored_passwords, restart_lines
 from ..kinds import READY_MADE, kind_of
-from ..pending_edits import Answer, Difference
+from ..pending_edits import Answer, Difference, NodeFile
 from .blocked_replicas import Repair, hidden_losses, plan_repairs, read_blockers, reopen_hosts
 from .config_set import NodeEdits, edit_lines, edit_summary, edits_without_restart
 from .due import idle_lines, lasting_doubts, with_due_hosts
@@ -41,6 +41,7 @@ from .edits import (
     unsaved_role_warnings,
     with_mounts,
 )
+from .erased import possibly_erased
 from .forecast import BROKEN_CONFIG, Forecast, Observed, Turns, checks_start, forecast, touched_nodes
 from .groups import MasterGroup, Node, RefusalError, Sentinel, cordoned_hosts, read_groups, with_stopped_sentinels
 from .harms import usage_by_master
@@ -54,6 +55,7 @@ from .inventory import (
 )
 from .look import Server, restarts_nodes
 from .losses import seen_by_plan, seen_from_hosts
+from .mending import WrongFiles
 from .obstacles import (
     after_deadline,
     as_if_healthy,
@@ -66,8 +68,10 @@ from .obstacles import (
     outside_limit,
 )
 from .order import batches, shared_machine_obstacles
+from .overwritten import overwritten_files
 from .plan_input import PlanInput
 from .plan_text import plan_lines, summary
+from .reach import failed_earlier, moving_masters, of_selected_deployment, switchover_beyond_limit, within_limit
 from .readiness import failed_save_warnings, judge_hosts
 from .refused_writes import MIN_REPLICAS, refused_writes
 from .saved_roles import wrong_roles
@@ -114,7 +118,8 @@ class Plan:
         interrupted: The hosts at which an interrupted run has left a switchover or a copy of a file.
         sound: The masters whose pre-check has found nothing to repair.
         edits: The fields of ``Edits``.
-        wrong_roles: The files whose ``replicaof`` a real run corrects.
+        to_mend: The files whose ``replicaof`` a real run corrects, or that it lets their Sentinels save again.
+        until_mended: Those of the ``notes`` that are outdated once it has done that.
         lines: What the plan prints. ``summary`` is the headline of a dry run, and ``notes`` end every summary.
         state: The first content of the state file. With ``keeps_state_file``, it is not stored.
         resolved: Host -> its addresses, if DNS or ``address_map`` has added one.
@@ -137,7 +142,8 @@ class Plan:
     interrupted: list[str] = field(default_factory=list)
     sound: list[str] = field(default_factory=list)
     edits: dict[str, Any] = field(default_factory=dict)
-    wrong_roles: list[dict[str, Any]] = field(default_factory=list)
+    to_mend: list[dict[str, Any]] = field(default_factory=list)
+    until_mended: list[str] = field(default_factory=list)
     lines: list[str] = field(default_factory=list)
     summary: str = ""
     notes: list[str] = field(default_factory=list)
@@ -181,9 +187,14 @@ class _Start:
     @functools.cached_property
     def visited(self) -> list[str]:
         """The hosts to maintain, and the others whose files a switchover rewrites."""
-        within_limit = self.inputs.selected or self.inputs.hosts
-        fellows = [host for host in _rewritten_hosts(self.groups, self.record) if host in within_limit]
-        return list(dict.fromkeys([*self.record.hosts, *fellows]))
+        limit = self.inputs.selected or self.inputs.hosts
+        fellows = [host for host in _rewritten_hosts(self.groups, self.record) if host in limit]
+        return [host for host in dict.fromkeys([*self.record.hosts, *fellows]) if host not in self.failed]
+
+    @functools.cached_property
+    def failed(self) -> list[str]:
+        """The hosts that Ansible has dropped before this run. The run does not log in to them."""
+        return [host for host, look in self.inputs.looks.items() if look.has_failed_earlier]
 
     @functools.cached_property
     def mounts(self) -> dict[str, Mount]:
@@ -245,6 +256,18 @@ class _Start:
         """The hosts whose edits need no restart."""
         return list(dict.fromkeys(node.file.host for node in self.to_set))
 
+    @functools.cached_property
+    def sentinel_files(self) -> list[NodeFile]:
+        """The files of the Sentinels on the hosts that have answered. A dry run writes no note beside them."""
+        answering = [host for host, look in self.inputs.looks.items() if look.has_answered]
+        began_at = "" if self.inputs.is_dry_run else self.record.began_at
+        return sentinel_files(self.groups, answering, self.mounts, began_at)
+
+    def wrong_files(self, hosts: Collection[str]) -> WrongFiles:
+        """Return the wrong roles in the files on ``hosts``, and every overwritten file of a Sentinel."""
+        roles = wrong_roles(self.mounted_groups, self.answers_of(hosts), self.inputs.hosts, self.inputs.rewrite_config)
+        return WrongFiles(roles, overwritten_files(self.sentinel_files, self.answers))
+
     def answers_of(self, hosts: Collection[str]) -> list[Answer]:
         return [answer for answer in self.answers if answer.item.host in hosts]
 
@@ -271,7 +294,8 @@ def _plan(inputs: PlanInput, look_up: LookUp) -> Plan:
     doomed, doubts = judge_hosts(inputs.looks, start.groups, start.left, inputs.waivers, bool(start.record.in_hand))
     obstacles += [*_obstacles_of_the_run(start), *unsafe, *doomed, *_obstacles_of_the_nodes(start)]
     if any(obstacles):
-        return replace(_questions(start), refusal=as_refusal(obstacles))
+        lines = [as_refusal(obstacles), *start.wrong_files(inputs.hosts).in_refusal]
+        return replace(_questions(start), refusal="\n".join(lines))
     return _accepted(start, order, doubts)
 
 
@@ -283,6 +307,7 @@ def _find_start(inputs: PlanInput, look_up: LookUp) -> _Start:
     """
     inputs, groups, wanted, resolved = _match_hosts(inputs, look_up)
     record, is_resumed = _starting_record(inputs, wanted, groups)
+    record = within_limit(inputs, record, is_resumed)
     of_state_file = _state_file_lines(inputs, record, is_resumed)
     record, of_hosts = with_due_hosts(record, inputs.looks, inputs.answers, inputs.resume_with_new_hosts)
     edits = {} if is_resumed else edits_without_restart(inputs, record.hosts)
@@ -301,6 +326,11 @@ def _obstacles_of_the_run(start: _Start) -> list[str]:
     inputs = start.inputs
     changed = [*start.left, *start.edited_hosts]
     obstacles = [after_deadline(inputs), outside_limit(changed, inputs.selected or changed)]
+    moving = moving_masters(start.groups, start.record, inputs.give_back)
+    obstacles.append(failed_earlier(start.failed, start.left, moving))
+    # Only the look at the hosts shows whether the master's host is due.
+    if start.record.left_out and inputs.looks:
+        obstacles.append(switchover_beyond_limit(moving, inputs.selected))
     if not start.is_resumed:
         obstacles.append(existing_cordons(start.cordoned))
     return [*obstacles, *held_nodes(inputs)]
@@ -324,8 +354,7 @@ def _questions(start: _Start) -> Plan:
     files = []
     # Every task of the run carries the finished plan, which has no more use for the files.
     if not start.inputs.answers:
-        answering = [host for host, look in start.inputs.looks.items() if look.has_answered]
-        files = [*files_of(start.nodes, start.visited), *sentinel_files(start.groups, answering, start.mounts)]
+        files = [*files_of(start.nodes, start.visited), *start.sentinel_files]
     return Plan(
         wanted=list(start.record.hosts),
         hosts=start.visited,
@@ -355,9 +384,10 @@ def _accepted(start: _Start, order: list[list[str]], of_hosts: Sequence[str]) ->
     record = _opened_record(start, in_turn)
     edits, of_files = survey(start.answers, start.visited, record.hosts)
     asked = (*record.hosts, *record.skipped, *start.edited_hosts)
-    compared = start.answers_of(asked) if kind_of(inputs.maintenance).compares else []
-    to_correct, of_roles = wrong_roles(groups, compared, inputs.hosts, inputs.rewrite_config)
-    doubts = [*of_hosts, *_state_file_doubts(inputs), *_doubts(start, in_turn), *of_roles]
+    # Any other maintenance writes a node's role in the turn of its host.
+    wrong = start.wrong_files(asked if kind_of(inputs.maintenance).compares else ())
+    until_mended = [] if inputs.is_dry_run else wrong.until_mended
+    doubts = [*of_hosts, *_state_file_doubts(inputs), *_doubts(start, in_turn), *wrong.warnings(inputs.is_dry_run)]
     warnings = _warnings(start, in_turn)
     outsiders = [] if inputs.wanted else _outside_the_inventory(groups)
     untouched = [answer for answer in start.answers if answer.item.host not in (*in_turn, *record.done)]
@@ -374,7 +404,8 @@ def _accepted(start: _Start, order: list[list[str]], of_hosts: Sequence[str]) ->
         interrupted=order[0] if is_interrupted else [],
         sound=[health.item for health in inputs.health if _is_sound(health)],
         edits={**edits, "mounts": record.mounts},
-        wrong_roles=list(map(asdict, to_correct)),
+        to_mend=list(map(asdict, wrong.to_mend)),
+        until_mended=until_mended,
         lines=[
             *start.lines,
             *(edit_lines(start.to_set) or plan_lines(groups, order, record, inputs.looks, inputs.give_back)),
@@ -387,7 +418,7 @@ def _accepted(start: _Start, order: list[list[str]], of_hosts: Sequence[str]) ->
             *erased_sentinel_edits(untouched),
         ],
         summary=" ".join(filter(None, [edit_summary(start.to_set), of_restarts, *warnings])),
-        notes=[*doubts, *outsiders],
+        notes=[*doubts, *until_mended, *outsiders],
         state=record.as_result(),
         # A later failback needs the record of the last maintenance, which a run without work must not replace.
         keeps_state_file=is_idle and bool(start.edits or read_record(inputs.state).hosts),
@@ -433,6 +464,8 @@ def _doubts(start: _Start, in_turn: Sequence[str]) -> list[str]:
         *ignored_passwords(start.answers_of((*in_turn, *start.record.skipped, *start.edited_hosts))),
         *failed_save_warnings(inputs.masters, groups, in_turn),
         *limit_warnings(groups, in_turn, inputs.selected),
+        # The run before may have ended between a switchover and the restart.
+        *possibly_erased(start.answers_of(in_turn if start.record.moves or start.record.pending else ())),
     ]
 
 
@@ -476,6 +509,7 @@ def _match_hosts(
     try:
         refuse_duplicate_addresses(inputs.masters, {name: inputs.hosts[name] for name in named or inventory})
         groups = read_groups(inputs.masters, inputs.hosts, named, inputs.shared, inputs.maintenance, inputs.waivers)
+        named = of_selected_deployment(inputs, named, groups)
         return inputs, groups, wanted_hosts(inputs.wanted, named, inventory, groups), resolved
     except RefusalError as refusal:
         # No inventory helps a deployment on one machine.

@@ -44,6 +44,7 @@ class PlanInput:
     selected: Names
     serial: int
     min_replicas: int
+    is_dry_run: bool
     give_back: bool
     cordon: bool
     rewrite_config: bool

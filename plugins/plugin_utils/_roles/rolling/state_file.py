@@ -64,6 +64,7 @@ class Record:
         hosts: The hosts to maintain.
         done: The hosts that are done.
         skipped: The further hosts that were asked for, but that an upgrade has found up to date.
+        left_out: The further hosts that were asked for, but that ``--limit`` leaves out.
         digests: Host -> a salt and a slow hash of the variables of its own tasks, at the last plan.
         masters: Where each master was when the maintenance began: name -> ``host:port``.
         began_at: When the maintenance began, in UTC.
@@ -93,6 +94,7 @@ class Record:
         dependents: Host -> the units that its unfinished restart may have stopped together with its servers.
         before: What the servers on the hosts in ``in_hand`` could do before the first attempt at those hosts.
         differences: Address of a node on those hosts -> what its restart changes. Address of a Sentinel -> its pending edits.
+        erased: Address of a Sentinel -> the directives whose edits were gone from its file before its restart.
         settings: Address of a node -> each setting that the maintenance has changed, ``before`` and ``after``.
         refused_questions: The commands that a server has refused to the run, and of which the run has told.
         has_unsure_roles: Whether a node may have restarted as a second master without the run seeing it.
@@ -115,6 +117,7 @@ class Record:
     is_open: bool = False
     checksums: Mapping[str, str] = field(default_factory=dict)
     skipped: tuple[str, ...] = ()
+    left_out: tuple[str, ...] = ()
     digests: Mapping[str, str] = field(default_factory=dict)
     cordoned: tuple[str, ...] = ()
     blocked_before: tuple[str, ...] = ()
@@ -131,6 +134,7 @@ class Record:
     dependents: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     before: Stock = field(default_factory=Stock)
     differences: Mapping[str, tuple[Difference, ...]] = field(default_factory=dict)
+    erased: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     settings: Mapping[str, Result] = field(default_factory=dict)
     refused_questions: tuple[str, ...] = ()
     has_unsure_roles: bool = False
@@ -265,7 +269,7 @@ def resume_or_begin(
         RefusalError: The unfinished maintenance is about other hosts, or does something else on them.
     """
     away = any(record.masters.get(group.name, group.master) != group.master for group in groups)
-    is_same = record.maintenance == maintenance and {*record.hosts, *record.skipped} == set(wanted)
+    is_same = record.maintenance == maintenance and {*record.hosts, *record.skipped, *record.left_out} == set(wanted)
     is_over = record.hosts_are_done and not (give_back and away) and not (record.is_open and is_same)
     if not record.began_at or record.ended_at or is_over:
         masters = {group.name: group.master for group in groups if group.master}
@@ -297,7 +301,8 @@ def with_changed_hosts(record: Record, wanted: Sequence[str], inventory: Sequenc
             f"Add {pronoun} again, or remove rolling_state_file to start over."
         )
     done = tuple(host for host in record.done if host in inventory and host not in wanted)
-    return replace(record, hosts=tuple(dict.fromkeys([*done, *record.in_hand, *wanted])), done=done, skipped=())
+    hosts = tuple(dict.fromkeys([*done, *record.in_hand, *wanted]))
+    return replace(record, hosts=hosts, done=done, skipped=(), left_out=())
 
 
 def without_refusals(record: Record) -> Record:
@@ -364,11 +369,13 @@ def with_looks(record: Record, looks: Mapping[str, Look]) -> Record:
 def with_differences(record: Record, answers: Iterable[Answer], hosts: Collection[str]) -> Record:
     """Return the state with the differences of the nodes on ``hosts``, and the pending edits of all Sentinels.
 
-    What was noted earlier stays once a restart or a switchover may have erased it.
+    What was noted earlier stays once a restart or a switchover may have erased it. A Sentinel also saves its file
+    for other reasons, such as a new address of another one, so its edits stay from the plan to the turn of its host.
     """
     found = dict(record.differences)
     for host, server, comparison in ((it.item.host, *row) for it in answers for row in it.comparisons.items()):
-        may_be_erased = (record.moves or record.pending) if comparison.is_sentinel else host in record.in_hand
+        may_have_saved = bool(record.moves or record.pending) or host in hosts
+        may_be_erased = may_have_saved if comparison.is_sentinel else host in record.in_hand
         new = [it for it in comparison.differences if comparison.is_sentinel or host in hosts]
         found[server] = tuple(
             {it.name: it for it in (*(found.get(server, ()) if may_be_erased else ()), *new)}.values()

@@ -12,6 +12,8 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
+from ....module_utils._host.comparison import PENDING, UNKNOWN, is_of_user
+from ....module_utils._host.directives import RULES, USER
 from ..._common.results import Result
 from ..._records.health import Health, Topology
 from ..._records.move import Move, read_move
@@ -71,7 +73,8 @@ def drain(turn: Turn) -> None:
     if not is_drained:
         turn.stop_if("cordon", turn.cordon("present") if turn.options["cordon"] else "")
         # Include masters on other hosts: Sentinel may have moved one here since the snapshot.
-        drain = _drain(turn, hosts=list(plan.avoid), master_names=list(plan.touched), targets=plan.targets)
+        arguments = {"hosts": list(plan.avoid), "master_names": list(plan.touched), "targets": plan.targets}
+        drain = _drain(turn, **arguments, _edited=_edited_settings(turn))
         failure = _drain_failures(drain)
         rows = drain.masters if "masters" in drain.raw else turn.shown_moves
         turn.record = replace(_with_moves(turn, rows), is_drained=not failure)
@@ -92,6 +95,19 @@ def with_shown_move(turn: Turn, row: Result) -> dict[str, Any]:
     """Note the result of a switchover while its drain is still running, and return the state that includes it."""
     turn.shown_moves += [move for move in [read_move(row)] if move.outcome == "switched"]
     return _with_moves(turn, turn.shown_moves).as_result()
+
+
+def _edited_settings(turn: Turn) -> list[str]:
+    """Return the edits that wait for the restart of the masters that leave, named as the pre-check names them."""
+    differences = (row for move in turn.plan.moves for row in turn.record.differences.get(move.old_master, ()))
+    names = set()
+    for name in (row.name for row in differences if row.kind in (PENDING, UNKNOWN)):
+        if is_of_user(name):
+            names.add(name.replace(RULES, USER, 1))
+        else:
+            # Each class of clients has an output buffer limit of its own.
+            names.add(name.partition(" ")[0])
+    return sorted(names)
 
 
 def _has_nothing_to_drain(turn: Turn) -> bool:

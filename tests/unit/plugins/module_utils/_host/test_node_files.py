@@ -147,7 +147,7 @@ def test_what_is_out_of_reach_is_a_fault_and_a_note_that_cannot_be_written_is_no
 
 
 def test_sentinel_is_compared_with_its_own_file(server):
-    server.file.write_text("sentinel monitor shop 192.0.2.1 6379 3\n")
+    server.file.write_text("sentinel myid abc\nsentinel monitor shop 192.0.2.1 6379 3\n")
     row = [
         "name",
         "shop",
@@ -160,7 +160,9 @@ def test_sentinel_is_compared_with_its_own_file(server):
         "parallel-syncs",
         1,
     ]
-    pool = SimpleNamespace(sentinel=lambda _address: SimpleNamespace(query=lambda *_words: [row]))
+    row += ["ip", "192.0.2.1", "port", 6379, "flags", "master", "config-epoch", 0]
+    sentinel = SimpleNamespace(query_many=lambda _questions, keep_errors: [[row], "abc"])
+    pool = SimpleNamespace(sentinel=lambda _address: sentinel)
     assert server.kinds(is_sentinel=True, running=_of_sentinel(pool, "a")) == {"shop quorum": "pending"}
 
 

@@ -79,6 +79,17 @@ def test_a_preferred_replica_that_lacks_a_module_is_passed_over() -> None:
     assert said(planned)[0].startswith(f"{S} is passed over: it differs from the master in module search")
 
 
+@pytest.mark.parametrize(
+    ("edited", "named"),
+    [((), ["maxmemory", "timeout"]), (("maxmemory",), ["timeout"]), (("maxmemory", "timeout"), [])],
+)
+def test_note_leaves_out_the_settings_that_the_masters_restart_will_change(edited, named) -> None:
+    old, new = (Profile(settings={"maxmemory": f"{value}00000000", "timeout": value}) for value in "12")
+    planned = plan(master_node(profile=old), replica_node(R, profile=new), replica_node(S, profile=new), edited=edited)
+    notes = " ".join(planned.notes)
+    assert [name for name in ("maxmemory", "timeout") if f"{name} (master" in notes] == named
+
+
 def test_note_lists_preferred_hosts_without_replica() -> None:
     planned = plan(prefer=("typo", OM.host, S.host))
     assert (planned.new_master, said(planned)) == (S, [f"no replica of {NAME} is on typo, {OM.host}"])

@@ -1228,6 +1228,7 @@ def test_plan_checks_selected_hosts_and_reports_where_pending_config_edits_are_k
     found = plan(asked(with_files(), answers=answers))
     assert found["edits"] == {
         "hosts": ["redis-1"],
+        "sentinels": [],
         "are_copied": False,
         "lent": {},
         "read_only": {},

@@ -34,6 +34,10 @@ def planned(*kinds, host=BOTH, facts=CURRENT, own=None, said=f"kept {FILE}", giv
     return plan(found)
 
 
+def dry_run(rewrite_config=True, **seen):
+    return planned(given={"is_dry_run": True, "rewrite_config": rewrite_config}, **seen)
+
+
 @pytest.mark.parametrize(
     ("found", "why"),
     [
@@ -90,21 +94,21 @@ def test_resumed_run_repeats_a_finished_host_only_if_it_is_due_again(kinds, orde
 @pytest.mark.parametrize(
     ("found", "written", "told"),
     [
-        (planned(), [], ""),
-        (planned(host=NODE), [], ""),
-        (planned(saved_master="redis-1:6379"), [], ""),
-        (planned(saved_master=""), [MASTER], "a real run corrects"),
-        (planned(saved_master="192.0.2.2:6379"), [MASTER], "a real run corrects"),
-        (planned(saved_master="192.0.2.1:6380"), [MASTER], "a real run corrects"),
-        (planned(host=NODE, saved_master=REPLICA), ["none"], "a real run corrects"),
-        (planned(saved_master="", has_included_role=True), [], "Correct its replicaof"),
-        (planned(saved_master="", said=f"kept {FILE}\nread_only {FILE}"), [], "Correct its replicaof"),
-        (planned(saved_master="", given={"rewrite_config": False}), [], "Correct its replicaof"),
-        (planned(saved_master="", said=f"kept {FILE}\ncopied {FILE}"), [], ""),
+        (dry_run(), [], ""),
+        (dry_run(host=NODE), [], ""),
+        (dry_run(saved_master="redis-1:6379"), [], ""),
+        (dry_run(saved_master=""), [MASTER], "a real run corrects"),
+        (dry_run(saved_master="192.0.2.2:6379"), [MASTER], "a real run corrects"),
+        (dry_run(saved_master="192.0.2.1:6380"), [MASTER], "a real run corrects"),
+        (dry_run(host=NODE, saved_master=REPLICA), ["none"], "a real run corrects"),
+        (dry_run(saved_master="", has_included_role=True), [], "Add the line"),
+        (dry_run(saved_master="", said=f"kept {FILE}\nread_only {FILE}"), [], "Add the line"),
+        (dry_run(saved_master="", rewrite_config=False), [], "Add the line"),
+        (dry_run(saved_master="", said=f"kept {FILE}\ncopied {FILE}"), [], ""),
     ],
 )
 def test_file_with_another_role_than_its_node_is_corrected_or_named(found, written, told):
-    assert (found["refusal"], [it["master"] for it in found["wrong_roles"]]) == ("", written)
+    assert (found["refusal"], [it["master"] for it in found["to_mend"]]) == ("", written)
     assert [told in it for it in found["notes"]] == [True] * bool(told)
 
 

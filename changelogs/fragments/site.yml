@@ -1,0 +1,11 @@
+---
+bugfixes:
+  - rolling - ``restart_if_needed`` maintains those of ``rolling_hosts`` that ``--limit`` has, and does nothing if it has none.
+  - rolling - a run that needs a host which has failed in an earlier play is refused before any change.
+  - playbooks - with ``--limit``, they no longer choose a host for their own tasks that has failed in an earlier play.
+  - rolling - a Sentinel whose sentinel.conf was overwritten saves it again, and is not restarted if that fails.
+  - rolling - a refusal names each file that would restart its node in the wrong role, and the line to change.
+  - rolling - the run fails at its end if a Sentinel has restarted without an edit of its file, and names the directive.
+  - rolling - an edited quorum or timeout of a Sentinel is also restored if the Sentinel has erased it without a switchover.
+  - rolling - the summary has no note that the new master differs in the setting that the run is applying.
+  - rolling - a real run says once that it has corrected a ``replicaof``, and a dry run calls no host up to date.
