@@ -106,9 +106,9 @@ def _brief_drain(result: Result) -> dict[str, Any]:
     Masters with no change, failure or possible data loss are left out.
     """
     concerned = [
-        _brief_move(it, "name", "planned_master")
-        for it in result["masters"]
-        if it["outcome"] != "unchanged" or it["changed"] or it["lossless"] is False
+        _brief_move(move, "name", "planned_master")
+        for move in result["masters"]
+        if move["outcome"] != "unchanged" or move["changed"] or move["lossless"] is False
     ]
     return {**_keep_keys(result, "counts", "unknown_hosts", "longest_write_gap_ms", "way_back"), "masters": concerned}
 
@@ -139,7 +139,9 @@ def _health(result: Result, params: Result) -> str:
     first = f"{result['state']['detail']}. " if result["state"]["detail"] else ""
     if found and not first:
         # The name of a check says neither where nor why.
-        worst = next(it for status in ("critical", "warning") for it in result["checks"] if it["status"] == status)
+        worst = next(
+            check for status in ("critical", "warning") for check in result["checks"] if check["status"] == status
+        )
         found += f". Worst finding: {worst['detail'].rstrip('.')}"
         if result["state"].get("name") == "master_unreachable":
             # The master denies us access, so its health is not known.
@@ -152,7 +154,7 @@ def _health(result: Result, params: Result) -> str:
 
 
 def _brief_health(result: Result) -> dict[str, Any]:
-    wrong = {"checks": [it for it in result["checks"] if it["status"] != "ok"]} if "checks" in result else {}
+    wrong = {"checks": [check for check in result["checks"] if check["status"] != "ok"]} if "checks" in result else {}
     return {**_keep_keys(result, "healthy"), **wrong}
 
 
@@ -165,8 +167,10 @@ def _brief_status(result: Result) -> dict[str, Any]:
 def _topology(result: Result, _params: Result) -> str:
     masters = result["masters"]
     places = [
-        f"{name} on {it['master']}" if it["master"] else f"{name} (the Sentinels gave no address, or different ones)"
-        for name, it in masters.items()
+        f"{name} on {deployment['master']}"
+        if deployment["master"]
+        else f"{name} (the Sentinels gave no address, or different ones)"
+        for name, deployment in masters.items()
     ]
     return (
         f"{counted(len(masters), 'master')}: {abridged(places, MAX_NAMED)}"
@@ -202,7 +206,7 @@ def _describe_marker(result: Result, _params: Result) -> str:
 def _replicas(result: Result, params: Result) -> str:
     name = params["master_name"]
     if not result["settled"]:
-        if first := next((it for it in result["unsettled"] if it["name"] == "master_settled"), None):
+        if first := next((check for check in result["unsettled"] if check["name"] == "master_settled"), None):
             return f"{first['detail']}. {name} has not settled"
         return f"{name} has not settled: {abridged([check['detail'] for check in result['unsettled']], MAX_NAMED)}"
     return f"{name} has settled: every required replica is in sync, and the Sentinels that answer agree"
@@ -211,8 +215,8 @@ def _replicas(result: Result, params: Result) -> str:
 def _servers(result: Result, _params: Result) -> str:
     if result["settled"]:
         return "Every expected server is up, with replicas in sync and Sentinels ready"
-    first = next((f"{it['detail']}. " for it in result["missing"] if it["master_name"] and not it["server"]), "")
-    servers = list(dict.fromkeys(f"{it['server']} {it['detail']}" for it in result["missing"] if it["server"]))
+    first = next((f"{row['detail']}. " for row in result["missing"] if row["master_name"] and not row["server"]), "")
+    servers = list(dict.fromkeys(f"{row['server']} {row['detail']}" for row in result["missing"] if row["server"]))
     return f"{first}Not every server is back" + (f": {abridged(servers, MAX_NAMED)}" if servers else "")
 
 

@@ -52,17 +52,19 @@ def with_addresses(
             )
     with closing(connect(connection_options(found))) as pool:
         servers = functools.cache(lambda: _servers_if_known(pool, trimmed(found.get("master_name"))))
-        listed = functools.cache(lambda: {host for _role, it in servers() for host in _hosts_of(pool, it)})
+        listed = functools.cache(lambda: {host for _role, server in servers() for host in _hosts_of(pool, server)})
         nodes = functools.cache(
-            lambda: {host for role, it in servers() if role != "sentinel" for host in _hosts_of(pool, it)}
+            lambda: {host for role, server in servers() if role != "sentinel" for host in _hosts_of(pool, server)}
         )
-        evidence = Evidence(lambda it: bool(_spellings(pool, it.host) & listed()), functools.partial(_is_known, pool))
+        evidence = Evidence(
+            lambda entry: bool(_spellings(pool, entry.host) & listed()), functools.partial(_is_known, pool)
+        )
         of_host = functools.partial(_all_spellings, pool)
         whole = Evidence(
-            lambda it: bool(of_host(it.host) & listed()),
+            lambda entry: bool(of_host(entry.host) & listed()),
             evidence.is_known,
             of_host,
-            lambda it: bool(of_host(it.host) & nodes()),
+            lambda entry: bool(of_host(entry.host) & nodes()),
         )
         for option in (found.keys() & NAMING_OPTIONS) - {"sentinels"}:
             found[option] = names.replaced(found[option], whole if option in HOST_OPTIONS else evidence)
@@ -160,11 +162,11 @@ def _listed_servers(pool: ConnectionPool, master_names: Sequence[str]) -> set[tu
     views = [view for views in of_each.values() for view in views if view.reachable]
     servers = {("replica", entry.address) for view in views for entry in view.replicas}
     servers |= {
-        ("sentinel", address) for view in views for address in (view.address, *(it.address for it in view.peers))
+        ("sentinel", address) for view in views for address in (view.address, *(peer.address for peer in view.peers))
     }
     return servers | {("master", view.current) for view in views if view.current}
 
 
 def _hosts_of(pool: ConnectionPool, server: Address) -> set[str]:
     """Return the host of a server, by name and by each IP address."""
-    return {server.host.lower(), *(it.host for it in pool.endpoints(server))}
+    return {server.host.lower(), *(endpoint.host for endpoint in pool.endpoints(server))}

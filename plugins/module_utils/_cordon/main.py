@@ -52,23 +52,35 @@ def cordon(pool: ConnectionPool, request: CordonRequest, clock: Clock, check_mod
     if check_mode:
         by_master = {
             name: [
-                _plan_pending_rewrite(pool.node(it.address), it, _for_node(snapshots[name], it, request)) for it in them
+                _plan_pending_rewrite(
+                    pool.node(node_change.address), node_change, _for_node(snapshots[name], node_change, request)
+                )
+                for node_change in master_changes
             ]
-            for name, them in by_master.items()
+            for name, master_changes in by_master.items()
         }
     else:
-        by_master = {name: _change_nodes(pool, snapshots[name], them, request) for name, them in by_master.items()}
-    changes = [change for them in by_master.values() for change in them]
-    notes = [note for name, them in by_master.items() for note in plan_notes(snapshots[name], them, request)]
+        by_master = {
+            name: _change_nodes(pool, snapshots[name], master_changes, request)
+            for name, master_changes in by_master.items()
+        }
+    changes = [change for master_changes in by_master.values() for change in master_changes]
+    notes = [
+        note
+        for name, master_changes in by_master.items()
+        for note in plan_notes(snapshots[name], master_changes, request)
+    ]
     if changes and not request.rewrite_config:
         notes.append("rewrite_config is false: this run saves no replica-priority, so a restart can undo the change")
     else:
         notes += [
-            rewrite_left_out(it.address)
-            for it in changes
-            if _for_node(snapshots[it.master_name], it, request) != request
+            rewrite_left_out(node_change.address)
+            for node_change in changes
+            if _for_node(snapshots[node_change.master_name], node_change, request) != request
         ]
-    if silent := sorted({it.address for name in by_master for it in snapshots[name].sentinels if not it.reachable}):
+    if silent := sorted(
+        {view.address for name in by_master for view in snapshots[name].sentinels if not view.reachable}
+    ):
         notes.append(f"did not wait for the Sentinels that could not be queried: {joined(silent)}")
     if not check_mode:
         changes = _wait_for_sentinels(pool, snapshots, changes, request.timeout_s, clock)
@@ -89,7 +101,9 @@ def _snapshots(pool: ConnectionPool, request: CordonRequest) -> dict[str, Snapsh
     snapshots = take_snapshots(pool, names, settings=False, hosts=request.hosts)
     for snapshot in snapshots.values():
         require_master(snapshot)
-    concerned = {name: it for name, it in snapshots.items() if nodes_on(it, request)}
+    concerned = {
+        name: master_snapshot for name, master_snapshot in snapshots.items() if nodes_on(master_snapshot, request)
+    }
     return {**snapshots, **with_settings(pool, concerned, PROBED_COMMANDS)}
 
 
@@ -100,14 +114,16 @@ def _change_nodes(
 
     This takes the switchover lock, because a concurrent switchover would restore the old priorities when it ends.
     """
-    if all(it.is_skipped for it in changes):
+    if all(change.is_skipped for change in changes):
         return changes
     try:
         if why := _lock(pool, snapshot):
-            return [it if it.is_skipped else it.skipped(why) for it in changes]
+            return [change if change.is_skipped else change.skipped(why) for change in changes]
         return [
-            it if it.is_skipped else _change_node(pool.node(it.address), it, _for_node(snapshot, it, request))
-            for it in changes
+            change
+            if change.is_skipped
+            else _change_node(pool.node(change.address), change, _for_node(snapshot, change, request))
+            for change in changes
         ]
     finally:
         # This releases the lock, which ends with its connection.
@@ -199,25 +215,25 @@ def _wait_for_sentinels(
 
     Return ``changes``, with ``problem`` set for each node whose priority was not seen in time.
     """
-    behind: dict[NodeChange, list[Address]] = {it: [] for it in changes if it.after and not it.problem}
+    behind: dict[NodeChange, list[Address]] = {change: [] for change in changes if change.after and not change.problem}
     for _waited_s in polling_loop(clock, POLL_S, timeout_s):
-        views = ask_sentinels(pool, {it.master_name for it in behind})
+        views = ask_sentinels(pool, {change.master_name for change in behind})
         behind = {
-            it: found
-            for it in behind
-            if (found := _sentinels_with_old_priority(snapshots[it.master_name], views[it.master_name], it))
+            change: found
+            for change in behind
+            if (found := _sentinels_with_old_priority(snapshots[change.master_name], views[change.master_name], change))
         }
         if not behind:
             break
     return [
         replace(
-            it,
-            problem=f"{with_verb(behind[it], 'does', 'do', 'Sentinel')} not report this node's new replica-priority"
+            change,
+            problem=f"{with_verb(behind[change], 'does', 'do', 'Sentinel')} not report this node's new replica-priority"
             f" after {timeout_s:g} s",
         )
-        if it in behind
-        else it
-        for it in changes
+        if change in behind
+        else change
+        for change in changes
     ]
 
 
@@ -230,4 +246,8 @@ def _sentinels_with_old_priority(
     return.
     """
     rows = ((view.address, view.replica(snapshot.aliases(change.address))) for view in views)
-    return [it for it, row in rows if row and not row.down and is_cordon(row.priority) != is_cordon(change.after)]
+    return [
+        sentinel
+        for sentinel, row in rows
+        if row and not row.down and is_cordon(row.priority) != is_cordon(change.after)
+    ]

@@ -155,7 +155,7 @@ def plan_cordon(snapshots: Mapping[str, Snapshot], request: CordonRequest) -> Co
             login or a command.
     """
     unknown = require_known_hosts(snapshots.values(), request.hosts, "hosts")
-    concerned = {name: nodes for name, it in sorted(snapshots.items()) if (nodes := nodes_on(it, request))}
+    concerned = {name: nodes for name, snapshot in sorted(snapshots.items()) if (nodes := nodes_on(snapshot, request))}
     failed = [check for name, nodes in concerned.items() for check in _access_checks(snapshots[name], nodes, request)]
     if failed:
         raise refuse(failed)
@@ -225,16 +225,22 @@ def plan_notes(snapshot: Snapshot, changes: list[NodeChange], request: CordonReq
         return []
     name, master = snapshot.master_name, snapshot.master_address
     notes = [
-        f"{it.address} keeps its replica-priority 0: Sentinel never promotes it" for it in changes if it.after == 0
+        f"{change.address} keeps its replica-priority 0: Sentinel never promotes it"
+        for change in changes
+        if change.after == 0
     ]
-    cordoned = {it.address for it in changes if is_cordon(it.after)}
+    cordoned = {change.address for change in changes if is_cordon(change.after)}
     if any(snapshot.same(address, master) for address in cordoned):
         notes.append(
             f"{master} stays the master of {name}; its cordon applies once it is a replica. Use drain to move it"
         )
-    replicas = [it for it in own_nodes(snapshot) if not snapshot.same(it.address, master) and own_priority(it) != 0]
-    last = [it.address for it in replicas if it.address in cordoned or is_cordoned(snapshot, it.address)]
-    if last and all(it.address in last or not it.reachable for it in replicas):
+    replicas = [
+        node for node in own_nodes(snapshot) if not snapshot.same(node.address, master) and own_priority(node) != 0
+    ]
+    last = [
+        replica.address for replica in replicas if replica.address in cordoned or is_cordoned(snapshot, replica.address)
+    ]
+    if last and all(replica.address in last or not replica.reachable for replica in replicas):
         notes.append(
             f"{name} has no reachable, uncordoned replica to promote (cordoned: {joined(last)}): a switchover to a"
             " cordoned replica is refused, but Sentinel can still promote one if the master dies"

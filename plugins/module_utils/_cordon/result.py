@@ -28,23 +28,23 @@ def nothing_cordoned() -> dict[str, Any]:
 def cordon_result(done: CordonPlan, request: CordonRequest, notes: Sequence[str], check_mode: bool) -> dict[str, Any]:
     """Build the module's result from the changes that were made, or planned in check mode."""
     unsaved = [
-        f"the replica-priority of {it.address} is not saved, so a restart can undo the change: {it.not_saved}"
-        for it in done.changes
-        if it.not_saved
+        f"the replica-priority of {change.address} is not saved, so a restart can undo the change: {change.not_saved}"
+        for change in done.changes
+        if change.not_saved
     ]
     result = {
         **nothing_cordoned(),
-        "changed": any(it.changed for it in done.changes),
+        "changed": any(change.changed for change in done.changes),
         "msg": _headline(done, request, check_mode),
-        "nodes": [_node(it) for it in done.changes],
+        "nodes": [_node(change) for change in done.changes],
         "unknown_hosts": list(done.unknown_hosts),
         "notes": [*notes, *unsaved],
         "diff": {
-            "before": {str(it.address): _state(it.before) for it in done.changes},
-            "after": {str(it.address): _state(it.after) for it in done.changes},
+            "before": {str(change.address): _state(change.before) for change in done.changes},
+            "after": {str(change.address): _state(change.after) for change in done.changes},
         },
     }
-    left = [f"{it.address}: {it.problem}" for it in done.changes if it.problem]
+    left = [f"{change.address}: {change.problem}" for change in done.changes if change.problem]
     if not left:
         return result
     error = failure("cordon_incomplete", f"{result['msg']} Problems: {abridged(left, MAX_NAMED, '; ')}")
@@ -54,9 +54,11 @@ def cordon_result(done: CordonPlan, request: CordonRequest, notes: Sequence[str]
 def _headline(done: CordonPlan, request: CordonRequest, check_mode: bool) -> str:
     verb = "cordoned" if request.cordoned else "uncordoned"
     counts = {
-        f"to be {verb}" if check_mode else verb: sum(it.changed and it.after is not None for it in done.changes),
-        "not confirmed": sum(it.changed and it.after is None for it in done.changes),
-        "unchanged": sum(not it.changed for it in done.changes),
+        f"to be {verb}" if check_mode else verb: sum(
+            change.changed and change.after is not None for change in done.changes
+        ),
+        "not confirmed": sum(change.changed and change.after is None for change in done.changes),
+        "unchanged": sum(not change.changed for change in done.changes),
     }
     counted = ", ".join(f"{count} {what}" for what, count in counts.items() if count) or "none"
     of_master = f" of {request.master_name}" if request.master_name else ""

@@ -121,9 +121,10 @@ def _with_unsaved_roles(pool: ConnectionPool, plan: DrainPlan, snapshots: Mappin
         if row.plan and not row.is_to_do and row.request.rewrite_config
         if servers_on(snapshots[row.name], row.request.avoid)
     }
-    answers = pool.gather({address for them in nodes.values() for address in them}, is_unsaved)
+    answers = pool.gather({address for addresses in nodes.values() for address in addresses}, is_unsaved)
     rows = (
-        replace(row, unsaved=tuple(it for it in nodes.get(row.name, ()) if answers[it] is True)) for row in plan.rows
+        replace(row, unsaved=tuple(address for address in nodes.get(row.name, ()) if answers[address] is True))
+        for row in plan.rows
     )
     return replace(plan, rows=tuple(rows))
 
@@ -145,9 +146,9 @@ def take_drain_snapshots(pool: ConnectionPool, request: DrainRequest) -> dict[st
     names = request.master_names or watched_masters(pool)
     hosts = [host for named in request.named_hosts.values() for host in named]
     snapshots = take_snapshots(pool, names, settings=False, probe=True, hosts=hosts, targets=request.targets)
-    concerned = {name: it for name, it in snapshots.items() if servers_on(it, request.hosts)}
+    concerned = {name: snapshot for name, snapshot in snapshots.items() if servers_on(snapshot, request.hosts)}
     concerned = with_settings(pool, concerned, PROBED_COMMANDS)
-    strange = {name: it for name, it in concerned.items() if unexplained_watchers(it)}
+    strange = {name: snapshot for name, snapshot in concerned.items() if unexplained_watchers(snapshot)}
     with ThreadPoolExecutor(max_workers=max(1, len(strange)), thread_name_prefix="hears") as executor:
         heard = dict(zip(strange, executor.map(lambda snapshot: with_hellos(pool, snapshot), strange.values())))
     return {**snapshots, **concerned, **heard}
@@ -190,7 +191,7 @@ class Events:
     def leave(self, master_name: str) -> None:
         """Unsubscribe from the events about this master."""
         with self._lock:
-            self._runs = {name: them for name, them in self._runs.items() if name != master_name}
+            self._runs = {name: listeners for name, listeners in self._runs.items() if name != master_name}
 
     def _dispatch_event(self, sentinel: Address, at_s: float, event: Event) -> None:
         if event.channel == EVENTS_LOST_CHANNEL:

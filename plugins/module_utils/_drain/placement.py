@@ -367,7 +367,7 @@ def _assign_host(name: str, choices: Mapping[str, Sequence[str]], given: dict[st
     to_look_at = deque(came_by)
     while to_look_at:
         host = to_look_at.popleft()
-        for other in sorted(it for it, on in given.items() if on == host):
+        for other in sorted(master for master, on in given.items() if on == host):
             for further in choices[other]:
                 if further not in came_by:
                     came_by[further] = (other, host)

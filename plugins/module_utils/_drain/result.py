@@ -199,7 +199,7 @@ def _without_a_move(row: Row, plan: Plan | None, check_mode: bool) -> dict[str, 
             "outcome": str(Outcome.PLANNED),
             "changed": True,
             "notes": notes,
-            "clients": [it.as_result() for it in plan.clients],
+            "clients": [group.as_result() for group in plan.clients],
         }
     return {
         **planned,

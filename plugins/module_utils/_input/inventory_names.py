@@ -64,7 +64,7 @@ class InventoryNames:
         The format is not JSON, which ansible-core up to 2.18 would rewrite as a Python literal.
         """
         parts = {"": self.hosts, "@": self.groups, "+": self.announced, "^": self.gateways}
-        return " ".join(f"{sign}{name}={','.join(them)}" for sign in parts for name, them in parts[sign].items())
+        return " ".join(f"{sign}{name}={','.join(values)}" for sign in parts for name, values in parts[sign].items())
 
     @classmethod
     def from_text(cls, text: str) -> InventoryNames:
@@ -103,10 +103,10 @@ class InventoryNames:
         if evidence.spellings is None:
             return [first]
         announced = (replace(entry, host=address) for address in self.announced.get(entry.host, ()))
-        further = (it for it in announced if it.host.lower() not in evidence.spellings(first.host))
+        further = (candidate for candidate in announced if candidate.host.lower() not in evidence.spellings(first.host))
         found = [first, *filter(evidence.has_server, further)]
         gateways = self.gateways.get(entry.host, ())
-        others = [replace(entry, host=it) for it in self.hosts.get(entry.host, ()) if it not in gateways]
+        others = [replace(entry, host=address) for address in self.hosts.get(entry.host, ()) if address not in gateways]
         if not others or any(map(evidence.has_node, found)):
             return found
         return [*found, *islice(filter(evidence.has_node, others), 1)]
@@ -120,7 +120,7 @@ class InventoryNames:
         if entry.host not in self.hosts:
             return entry
         addresses = [replace(entry, host=address) for address in self.hosts[entry.host]]
-        found = next((it for it in (entry, *addresses) if evidence.has_server(it)), None)
+        found = next((candidate for candidate in (entry, *addresses) if evidence.has_server(candidate)), None)
         return found or (entry if evidence.is_known(entry.host) else addresses[0])
 
 

@@ -86,7 +86,7 @@ def missing_modules(master: NodeView, node: NodeView, at_least: Weight) -> str:
     if master.profile is None or node.profile is None:
         return ""
     differences = compare_modules(Pair(master, node, master.profile, node.profile))
-    missing = joined(it.setting for it in differences if it.weight >= at_least)
+    missing = joined(difference.setting for difference in differences if difference.weight >= at_least)
     return missing and f"{node.address} lacks the master's {missing}: it cannot load keys of such a module"
 
 
@@ -101,7 +101,7 @@ def reasons_not_to_overwrite(snapshot: Snapshot, master: NodeView, node: NodeVie
     if (holds_data(node) or is_loading(node)) and not has_only_our_data:
         found.append("it is loading data" if is_loading(node) else "it holds data")
     if replication.attached:
-        found.append(f"it has replicas ({joined(it.address for it in replication.attached)})")
+        found.append(f"it has replicas ({joined(replica.address for replica in replication.attached)})")
     if replication.master is not None and not has_only_our_data:
         found.append(f"it follows {replication.master}")
     if node.watchers and not snapshot.rows(node.address):

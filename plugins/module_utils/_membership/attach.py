@@ -213,9 +213,9 @@ def _progress(job: Job, request: AttachRequest) -> Progress:
     except ServerError as error:
         node = NodeView(address, *error_fields(error))
     snapshot = with_node(job, take_snapshot(job.pool, request.master_name), node)
-    others = [it.address for it in snapshot.nodes if not snapshot.same(it.address, address)]
+    others = [other.address for other in snapshot.nodes if not snapshot.same(other.address, address)]
     progress = replication_progress(snapshot, request.max_lag_bytes, others)
-    own = tuple(it for it in progress.followers if not it.excused)
+    own = tuple(follower for follower in progress.followers if not follower.excused)
     if progress.settled and not snapshot.same(address, progress.master):
         progress = replace(progress, unsettled=tuple(_not_listed(snapshot, node)))
     return replace(progress, followers=own, sentinels=())

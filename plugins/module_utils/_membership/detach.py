@@ -42,7 +42,7 @@ def detach(job: Job, master_name: str, selection: Selection, min_replicas: int) 
     if not plans:
         of_master = f" of {master_name}" if master_name else ""
         return f"No replica{of_master} was found at {joined(sorted(selection.hosts or map(str, selection.servers)))}."
-    leaving = [node for it in plans for node in map(it.snapshot.node, it.leaving) if node is not None]
+    leaving = [node for reset in plans for node in map(reset.snapshot.node, reset.leaving) if node is not None]
     for node in leaving:
         require_commands(job, node, COMMANDS)
     prepare(job, plans)
@@ -53,7 +53,7 @@ def detach(job: Job, master_name: str, selection: Selection, min_replicas: int) 
         reset_until_forgotten(job, plans, plan)
     finally:
         _close_connections(job, () if job.check_mode else leaving)
-    removed = {entry.address for it in plans for entry in it.entries} | {node.address for node in leaving}
+    removed = {entry.address for reset in plans for entry in reset.entries} | {node.address for node in leaving}
     subject = f"{joined(sorted(removed))} would be" if job.check_mode else with_verb(sorted(removed), "is", "are")
     return f"{subject} removed from the deployment."
 
@@ -75,7 +75,7 @@ def _with_unlisted_followers(job: Job, snapshot: Snapshot, addresses: Iterable[A
 
     If a replica never connected, neither the master nor any Sentinel knows it, so it has to be queried directly.
     """
-    for address in sorted(it for it in addresses if snapshot.node(it) is None):
+    for address in sorted(given for given in addresses if snapshot.node(given) is None):
         with suppress(ServerError):
             node = ask_node_and_settings(job.pool.node(address))
             extended = with_node(job, snapshot, node)

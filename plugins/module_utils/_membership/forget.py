@@ -48,7 +48,10 @@ def survey(job: Job, master_name: str, hosts: Iterable[str] = ()) -> list[Snapsh
         snapshots = list(take_snapshots(job.pool, names, settings=False, hosts=hosts).values())
         # Retry while the only known Sentinel lists no peers. A killed run may just have reset it, and we would miss the
         # other Sentinels and their stale entries.
-        if not any(len(it.monitoring_sentinels) == 1 and not it.monitoring_sentinels[0].peers for it in snapshots):
+        if not any(
+            len(master_snapshot.monitoring_sentinels) == 1 and not master_snapshot.monitoring_sentinels[0].peers
+            for master_snapshot in snapshots
+        ):
             break
     for snapshot in snapshots:
         require_known_master(snapshot)
@@ -80,7 +83,7 @@ def forget(job: Job, master_name: str, selection: Selection) -> str:
     selection = without_second_addresses(snapshots, selection)
     prepare(job, plans)
     reset_until_forgotten(job, plans, lambda: plan(survey(job, master_name, selection.hosts)))
-    entries = joined(sorted({entry.address for it in plans for entry in it.entries}))
+    entries = joined(sorted({entry.address for reset in plans for entry in reset.entries}))
     return f"The Sentinels {'would forget' if job.check_mode else 'have forgotten'} {entries}."
 
 
@@ -89,7 +92,7 @@ def _recently_down(snapshots: Iterable[Snapshot], selection: Selection) -> str:
 
     The option ``dead_for`` sets that time. Return an empty string if there are no such servers.
     """
-    silent_ms = {address: age for it in snapshots for address, age in too_recent(it, selection).items()}
+    silent_ms = {address: age for snapshot in snapshots for address, age in too_recent(snapshot, selection).items()}
     if not silent_ms:
         return ""
     servers = joined(f"{address} (for {age // 1000} s)" for address, age in sorted(silent_ms.items()))

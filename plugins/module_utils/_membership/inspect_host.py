@@ -101,14 +101,14 @@ def _validate_options(job: Job, snapshots: Sequence[Snapshot], request: ReplaceR
             " old run id of its Sentinel."
         )
         raise failure("option_invalid", f"old_host and new_host are the same host, {old}", remedy=remedy)
-    if unknown := sorted(request.ports.keys() - {it.master_name for it in snapshots}):
+    if unknown := sorted(request.ports.keys() - {snapshot.master_name for snapshot in snapshots}):
         raise failure(
             "master_unknown", f"the option ports names {joined(unknown)}, which no reachable Sentinel monitors"
         )
     # After a replacement nothing is on the old host. If nothing is on the new one either, a name is wrong.
-    if not any(it.on_host(server, (old, new)) for it in snapshots for server in it.servers):
+    if not any(snapshot.on_host(server, (old, new)) for snapshot in snapshots for server in snapshot.servers):
         raise failure("hosts_unknown", f"the Sentinels list no server on {old} or {new}")
-    leaving = {job.pool.endpoint(view.address) for it in snapshots for view in sentinels_on(it, old)}
+    leaving = {job.pool.endpoint(view.address) for snapshot in snapshots for view in sentinels_on(snapshot, old)}
     if all(job.pool.endpoint(given) in leaving for given in job.pool.options.sentinels):
         remedy = "Add a Sentinel on another host to that option."
         raise failure(

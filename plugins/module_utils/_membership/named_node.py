@@ -23,11 +23,17 @@ from .._state.node_state import is_loading
 def with_node(job: Job, snapshot: Snapshot, node: NodeView) -> Snapshot:
     """Return the snapshot with ``node`` added. If its run id is already there, its address becomes an alias."""
     others = [
-        it for it in snapshot.nodes if it.reachable or job.pool.endpoint(it.address) != job.pool.endpoint(node.address)
+        other
+        for other in snapshot.nodes
+        if other.reachable or job.pool.endpoint(other.address) != job.pool.endpoint(node.address)
     ]
     now = snapshot_of(job.pool, snapshot.master_name, snapshot.sentinels, [*others, node], (), snapshot.hosts)
     # Only the first queries showed which further addresses lead to the other nodes.
-    merged = {alias: it for alias, it in snapshot.identities.items() if snapshot.node(alias) and not now.node(alias)}
+    merged = {
+        alias: identity
+        for alias, identity in snapshot.identities.items()
+        if snapshot.node(alias) and not now.node(alias)
+    }
     return replace(now, identities={**now.identities, **merged})
 
 

@@ -35,7 +35,7 @@ def leaving_nodes(snapshot: Snapshot, selection: Selection) -> list[NodeView]:
         if any(snapshot.same(node.address, view.current) for view in snapshot.monitoring_sentinels):
             raise failure("server_in_use", f"{node.address} is the master of {name}", remedy="Move the master first.")
         if node.replication is not None and node.replication.attached:
-            followers = joined(it.address for it in node.replication.attached)
+            followers = joined(replica.address for replica in node.replication.attached)
             remedy = "Attach those replicas to the master first, with the module replica."
             raise failure("server_in_use", f"{node.address} has replicas of its own: {followers}", remedy=remedy)
         # A node that rejects our login is still running, and would reconnect to the master.
@@ -57,11 +57,13 @@ def require_enough_replicas(snapshot: Snapshot, leaving: Sequence[NodeView], min
     if master is None or not any(is_attached(snapshot, node.address) for node in leaving):
         return
     gone = {node.address for node in leaving}
-    others = [it for it in own_nodes(snapshot) if it is not master and it.address not in gone]
+    others = [node for node in own_nodes(snapshot) if node is not master and node.address not in gone]
     staying = [node for node in others if is_linked(snapshot, node.address)]
     promotable = sum(node.replication is not None and node.replication.priority != 0 for node in staying)
     without = f"without {joined(sorted(gone))}, {snapshot.master_name} would have"
-    causes = "".join(f"; {it.address} {node_state(snapshot, it.address).cause}" for it in others if it not in staying)
+    causes = "".join(
+        f"; {node.address} {node_state(snapshot, node.address).cause}" for node in others if node not in staying
+    )
     if promotable < min_replicas:
         text = (
             f"{without} {counted(promotable, 'promotable replica')} in sync, and min_replicas is {min_replicas}{causes}"

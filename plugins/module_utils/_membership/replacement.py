@@ -46,7 +46,10 @@ class Pair(NamedTuple):
 def pairs_of(snapshot: Snapshot, request: ReplaceRequest) -> list[Pair]:
     """Pair each of this master's nodes on the old host, running or not, with its replacement on the new host."""
     old = [node.address for node in snapshot.nodes if snapshot.on_host(node.address, [request.old_host])]
-    return [Pair(it, Address(request.new_host, request.ports.get(snapshot.master_name, it.port))) for it in old]
+    return [
+        Pair(address, Address(request.new_host, request.ports.get(snapshot.master_name, address.port)))
+        for address in old
+    ]
 
 
 def sentinels_on(snapshot: Snapshot, host: str) -> list[SentinelView]:
@@ -113,9 +116,9 @@ def require_a_node_that_saves(snapshot: Snapshot, pairs: Sequence[Pair]) -> None
         setting = "appendonly yes" if saving[0].info.get("aof_enabled") == "1" else f"save '{saving[0].config['save']}'"
         raise failure(
             PERSISTENCE,
-            f"only {joined(it.address for it in saving)} saves the data of {snapshot.master_name}, and no node would"
-            " after the replacement",
-            remedy=f"On {joined(it.new for it in pairs)}: CONFIG SET {setting}, and {how_to_save(*new)}."
+            f"only {joined(node.address for node in saving)} saves the data of {snapshot.master_name}, and no node"
+            " would after the replacement",
+            remedy=f"On {joined(pair.new for pair in pairs)}: CONFIG SET {setting}, and {how_to_save(*new)}."
             f" If you can afford to lose the data, add {PERSISTENCE}{TO_WAIVERS}",
         )
 
@@ -126,15 +129,15 @@ def has_unfinished_move(snapshot: Snapshot, pairs: Sequence[Pair]) -> bool:
     False if the master is unreachable.
     """
     deployment = deployment_state(snapshot)
-    is_master_silent = any(node_state(snapshot, it).condition in SILENT for it in deployment.reported)
-    if not pairs or not all(snapshot.node(it.new) for it in pairs) or is_master_silent:
+    is_master_silent = any(node_state(snapshot, address).condition in SILENT for address in deployment.reported)
+    if not pairs or not all(snapshot.node(pair.new) for pair in pairs) or is_master_silent:
         return False
     if snapshot.master_address is None or deployment.situation in (Situation.FAILING_OVER, Situation.FAILOVER_STUCK):
         return True
-    old = {snapshot.identity(it.old) for it in pairs}
-    staying = [it.address for it in own_nodes(snapshot) if snapshot.identity(it.address) not in old]
+    old = {snapshot.identity(pair.old) for pair in pairs}
+    staying = [node.address for node in own_nodes(snapshot) if snapshot.identity(node.address) not in old]
     astray = (Condition.DEMOTED, Condition.SECOND_MASTER, Condition.FOLLOWS_ANOTHER)
-    return any(node_state(snapshot, it).condition in astray for it in (snapshot.master_address, *staying))
+    return any(node_state(snapshot, address).condition in astray for address in (snapshot.master_address, *staying))
 
 
 def too_new_for_a_master(snapshot: Snapshot, old_host: str) -> list[str]:
@@ -142,5 +145,7 @@ def too_new_for_a_master(snapshot: Snapshot, old_host: str) -> list[str]:
 
     Nodes on ``old_host``, which is being replaced, are ignored.
     """
-    staying = [it for it in own_nodes(snapshot) if it.reachable and not snapshot.on_host(it.address, [old_host])]
+    staying = [
+        node for node in own_nodes(snapshot) if node.reachable and not snapshot.on_host(node.address, [old_host])
+    ]
     return sorted({node.address.host for node in staying if any(other.older_than(node) for other in staying)})

@@ -130,7 +130,9 @@ def _reset_sentinel(job: Job, sentinel: Address, names: Sequence[str], plans: Ma
         if not info_age_ms and not incomplete:
             job.say("forget", f"Sentinel {sentinel} has rediscovered all remaining replicas and Sentinels")
             return
-        if others := _why_rediscovery_incomplete({it: view for it, view in views.items() if it != sentinel}, plans):
+        if others := _why_rediscovery_incomplete(
+            {address: view for address, view in views.items() if address != sentinel}, plans
+        ):
             incomplete = others
             continue
         for name, before_ms in list(info_age_ms.items()):
@@ -149,8 +151,8 @@ def _reset(job: Job, sentinel: Address, plan: ResetPlan) -> bool:
     master has lost a replica that should stay.
     """
     name, replication = plan.snapshot.master_name, _replication_of_master(job, plan)
-    shown = [it.address for it in replication.attached if it.address.port]
-    if any(plan.snapshot.same(one, other) for one in shown for other in plan.leaving):
+    shown = [replica.address for replica in replication.attached if replica.address.port]
+    if any(plan.snapshot.same(address, leaving) for address in shown for leaving in plan.leaving):
         return False
     if not replication.is_master or len(shown) < len(plan.living_replicas):
         raise _reset_stopped_error(job, name, f"{plan.master} no longer has all its replicas, or is no longer a master")

@@ -99,7 +99,7 @@ class ResetPlan:
         if view.master is None or not view.master.run_id:
             return "an INFO reply from the master"
         usable = {self.snapshot.identity(row.address) for row in view.replicas if row.run_id and not row.down}
-        if missing := [it for it in self.living_replicas if self.snapshot.identity(it) not in usable]:
+        if missing := [replica for replica in self.living_replicas if self.snapshot.identity(replica) not in usable]:
             return f"the {'replica' if len(missing) == 1 else 'replicas'} {joined(missing)}"
         peers, wanted = sum(not row.down for row in view.peers), len(self.sentinels) - 1
         return f"{wanted - peers} of the other Sentinels" if peers < wanted else ""
@@ -130,8 +130,10 @@ def plan_reset(snapshot: Snapshot, selection: Selection, leaving: Iterable[Addre
     require_no_hold(snapshot, snapshot.nodes)
     master = require_stable_master(snapshot)
     rows = {snapshot.identity(row.address): row.address for view in snapshot.sentinels for row in view.replicas}
-    living = [it for key, it in rows.items() if key not in gone and not snapshot.same(it, master)]
-    plan = ResetPlan(snapshot, master, stale, tuple(it for it in living if is_attached(snapshot, it)), detached)
+    living = [address for key, address in rows.items() if key not in gone and not snapshot.same(address, master)]
+    plan = ResetPlan(
+        snapshot, master, stale, tuple(address for address in living if is_attached(snapshot, address)), detached
+    )
     _refuse_to_forget_more(plan)
     _refuse_loss_of_quorum(plan)
     return plan
@@ -168,7 +170,7 @@ def _still_runs(snapshot: Snapshot, row: PeerEntry) -> bool:
     view = _view_of(snapshot, row)
     if view is not None and view.reachable:
         return view.master is not None
-    return any(not it.down and it.last_hello_ms < FRESH_HELLO_MS for it in _peer_rows(snapshot, row.address))
+    return any(not peer.down and peer.last_hello_ms < FRESH_HELLO_MS for peer in _peer_rows(snapshot, row.address))
 
 
 def _second_addresses(snapshot: Snapshot) -> set[Address]:
@@ -176,8 +178,8 @@ def _second_addresses(snapshot: Snapshot) -> set[Address]:
     current = {snapshot.master_address, *shown_replicas(snapshot)}
     found: set[Address] = set()
     for duplicate in duplicate_addresses(snapshot):
-        kept = next((it for it in duplicate.addresses if it in current), duplicate.addresses[0])
-        found.update(it for it in duplicate.addresses if it != kept)
+        kept = next((address for address in duplicate.addresses if address in current), duplicate.addresses[0])
+        found.update(address for address in duplicate.addresses if address != kept)
     return found
 
 
@@ -206,9 +208,12 @@ def _stale_entries(
         if row.address in second or snapshot.identity(row.address) in gone or _is_dead(snapshot, row, selection)
     ]
     # Sentinel knows a replica with ``replica-announced no``, and does not list it.
-    replicas += [it for it in sorted(gone) if not snapshot.rows(it) and _is_hidden(snapshot, it)]
+    replicas += [address for address in sorted(gone) if not snapshot.rows(address) and _is_hidden(snapshot, address)]
     peers = [row.address for row in view.peers if _is_dead_peer(snapshot, row, selection)]
-    return (*(StaleEntry("replica", it) for it in replicas), *(StaleEntry("sentinel", it) for it in peers))
+    return (
+        *(StaleEntry("replica", address) for address in replicas),
+        *(StaleEntry("sentinel", address) for address in peers),
+    )
 
 
 def _is_hidden(snapshot: Snapshot, address: Address) -> bool:
@@ -217,7 +222,7 @@ def _is_hidden(snapshot: Snapshot, address: Address) -> bool:
 
 
 def _is_dead(snapshot: Snapshot, row: ReplicaEntry, selection: Selection) -> bool:
-    ages_ms = (it.last_ok_ping_ms for _view, it in snapshot.rows(row.address))
+    ages_ms = (listed.last_ok_ping_ms for _view, listed in snapshot.rows(row.address))
     is_selected = selection.names(snapshot, row.address) or selection.is_silent(ages_ms)
     return is_selected and not is_attached(snapshot, row.address)
 
@@ -226,7 +231,7 @@ def _is_dead_peer(snapshot: Snapshot, row: PeerEntry, selection: Selection) -> b
     # Before Redis 7.0, port 0 marks the old run id of a Sentinel that came back with a new one.
     if row.address.port == 0:
         return True
-    ages_ms = (it.last_hello_ms for it in _peer_rows(snapshot, row.address))
+    ages_ms = (peer.last_hello_ms for peer in _peer_rows(snapshot, row.address))
     is_selected = selection.names(snapshot, row.address) or selection.is_silent(ages_ms)
     return is_selected and not _still_runs(snapshot, row)
 
@@ -242,24 +247,24 @@ def too_recent(snapshot: Snapshot, selection: Selection) -> dict[Address, int]:
     for view in snapshot.monitoring_sentinels:
         for row in view.replicas:
             if row.down and not is_attached(snapshot, row.address) and not _is_dead(snapshot, row, selection):
-                silent_ms[row.address] = min(it.last_ok_ping_ms for _view, it in snapshot.rows(row.address))
+                silent_ms[row.address] = min(listed.last_ok_ping_ms for _view, listed in snapshot.rows(row.address))
         for peer in view.peers:
             if not _still_runs(snapshot, peer) and not _is_dead_peer(snapshot, peer, selection):
-                silent_ms[peer.address] = min(it.last_hello_ms for it in _peer_rows(snapshot, peer.address))
+                silent_ms[peer.address] = min(listed.last_hello_ms for listed in _peer_rows(snapshot, peer.address))
     return silent_ms
 
 
 def _refuse_servers_in_use(snapshot: Snapshot, selection: Selection) -> None:
     name, master = snapshot.master_name, snapshot.master_address
     # An operator who names a stale duplicate address wants to drop that address, not the server.
-    spared = {snapshot.identity(it) for it in _second_addresses(snapshot) & selection.servers}
+    spared = {snapshot.identity(second_address) for second_address in _second_addresses(snapshot) & selection.servers}
     peers = {row.address for view in snapshot.sentinels for row in view.peers if _still_runs(snapshot, row)}
     sentinels = peers or {view.address for view in snapshot.monitoring_sentinels}
     replicas = [node.address for node in snapshot.nodes if is_attached(snapshot, node.address)]
     in_use = [
         *([(master, f"is the master of {name}", "Move the master first.")] if master else []),
-        *((it, f"is a replica of {name}", _replica_remedy(snapshot, it, selection)) for it in replicas),
-        *((it, f"is a Sentinel that still monitors {name}", "Stop it first.") for it in sorted(sentinels)),
+        *((replica, f"is a replica of {name}", _replica_remedy(snapshot, replica, selection)) for replica in replicas),
+        *((sentinel, f"is a Sentinel that still monitors {name}", "Stop it first.") for sentinel in sorted(sentinels)),
     ]
     for address, what, remedy in in_use:
         if selection.names(snapshot, address) and snapshot.identity(address) not in spared:
@@ -293,7 +298,7 @@ def _refuse_to_forget_more(plan: ResetPlan) -> None:
     stale = {entry.address for entry in plan.entries}
     replicas = {row.address for view in snapshot.sentinels for row in view.replicas} - stale
     peers = [row for view in snapshot.sentinels for row in view.peers if row.address not in stale]
-    away = {it for it in replicas if not is_attached(snapshot, it)}
+    away = {replica for replica in replicas if not is_attached(snapshot, replica)}
     away |= {row.address for row in peers if not _still_runs(snapshot, row)}
     if away:
         raise failure(

@@ -98,7 +98,7 @@ class Arrivals:
         except ServerError:
             return None  # The run reports that it does not know who has arrived.
         # Neither a health check nor this run names a library.
-        return Counter(self._key(it) for it in rows if may_write(it) and (it.library or _is_traffic(it.command)))
+        return Counter(self._key(row) for row in rows if may_write(row) and (row.library or _is_traffic(row.command)))
 
     def _key(self, row: ClientRow) -> Key:
         return row.host, row.user, row.library if self._by_library else ""

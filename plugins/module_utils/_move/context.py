@@ -200,7 +200,7 @@ class Run:
         Return an empty string if it is unknown.
         """
         known = self.snapshot.node(address)
-        caught_up = (run_id for it, run_id in self.run_ids.items() if self.snapshot.same(it, address))
+        caught_up = (run_id for node, run_id in self.run_ids.items() if self.snapshot.same(node, address))
         return next(caught_up, known.run_id if known is not None else "")
 
     def allowance_ms(self, round_trips: int) -> float:

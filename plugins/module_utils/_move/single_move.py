@@ -69,8 +69,10 @@ def _carry_out(run: Run, plan: Plan) -> None:
     if (plan.action != Action.NOTHING or plan.repairs) and node is not None and node.reachable and not is_loading(node):
         lock(run, plan)
     # A failover with a timeout that an interrupted run has lowered would soon be given up.
-    repair(run, [it for it in plan.repairs if it.on_sentinel])
-    plan = replace(plan, repairs=tuple(it for it in plan.repairs if not it.on_sentinel))
+    repair(run, [planned_repair for planned_repair in plan.repairs if planned_repair.on_sentinel])
+    plan = replace(
+        plan, repairs=tuple(planned_repair for planned_repair in plan.repairs if not planned_repair.on_sentinel)
+    )
     if plan.action == Action.JOIN:
         join(run, plan)
         return
@@ -196,7 +198,9 @@ def _result(run: Run, outcome: Outcome, changed: bool) -> dict[str, Any]:
 
 def result_of_error(run: Run, error: FailoverError) -> dict[str, Any]:
     run.record.accept_read_only_files()
-    if not run.record.moved and any(run.same_now(run.record.new_master, it) for it in run.demoted_after_restart):
+    if not run.record.moved and any(
+        run.same_now(run.record.new_master, demoted) for demoted in run.demoted_after_restart
+    ):
         run.record.master_is(None)
     # In a failback, the old master would first copy a new one that has restarted.
     timeline = _end(run, may_fail_back=error.code != "new_master_restarted")

@@ -65,7 +65,9 @@ class SentinelPoll:
 
         Only these can still change the master. After the promotion, a leader just repoints the other replicas.
         """
-        return [it for it in self.in_progress() if self.replies[it].entry.failover_state not in HAS_PROMOTED]
+        return [
+            leader for leader in self.in_progress() if self.replies[leader].entry.failover_state not in HAS_PROMOTED
+        ]
 
 
 @dataclass(frozen=True)

@@ -97,8 +97,8 @@ class Move:
 
         These are the ones that Sentinel could choose and that are suitable, in sync and reachable.
         """
-        suited = (it for it in self.electable if it.address not in self.unsuited)
-        return tuple(it for it in suited if it.in_sync and is_reachable(self.snapshot, it.address))
+        suited = (replica for replica in self.electable if replica.address not in self.unsuited)
+        return tuple(replica for replica in suited if replica.in_sync and is_reachable(self.snapshot, replica.address))
 
     @cached_property
     def lagging(self) -> tuple[Address, ...]:
@@ -106,28 +106,28 @@ class Move:
 
         The run does not wait for them to catch up, so promoting one could lose writes.
         """
-        waited = {it.address for it in self.waited}
-        return tuple(it.address for it in self.electable if it.address not in waited)
+        waited = {replica.address for replica in self.waited}
+        return tuple(replica.address for replica in self.electable if replica.address not in waited)
 
     @property
     def outranking(self) -> tuple[Eligibility, ...]:
         """Return the other replicas that Sentinel could promote whose priority is the target's or better (lower)."""
-        return tuple(it for it in self.electable if it.priority <= self.target.priority)
+        return tuple(replica for replica in self.electable if replica.priority <= self.target.priority)
 
     @property
     def harmful_rivals(self) -> tuple[Address, ...]:
         """Return the replicas that are unfit to be master, but that Sentinel may choose at their current priority."""
         return tuple(
-            it.address
-            for it in self.outranking
-            if it.address in self.unsuited
-            or (not it.hidden and any(code in HARMS_AS_MASTER for code, _text in it.own_reasons))
+            replica.address
+            for replica in self.outranking
+            if replica.address in self.unsuited
+            or (not replica.hidden and any(code in HARMS_AS_MASTER for code, _text in replica.own_reasons))
         )
 
     @property
     def risks_ineligible(self) -> bool:
         """Return whether current priorities let Sentinel choose an ineligible replica, such as a lagging one."""
-        return any(it.own_reasons and not it.hidden for it in self.outranking)
+        return any(replica.own_reasons and not replica.hidden for replica in self.outranking)
 
 
 def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsubscribed: Collection[Address]) -> Move:
@@ -141,7 +141,7 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsub
     if not request.in_drain:
         require_known_hosts([snapshot], request.prefer, "prefer")
     eligibility = assess_for_switchover(snapshot, request.max_lag_bytes)
-    compared = {it.address: compare(snapshot, it.address) for it in eligibility}
+    compared = {replica.address: compare(snapshot, replica.address) for replica in eligibility}
     target, preference = _choose(snapshot, request, eligibility, compared)
     leaders = eligible_leaders(snapshot, target.address)
     permitted = critical(check_failover_permitted(snapshot, leaders))
@@ -159,7 +159,7 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsub
         target,
         wanted=bool(request.target or request.avoid or preference) or snapshot.on_host(target.address, request.prefer),
         others=known_replicas(snapshot, (old_master, target.address)),
-        electable=tuple(it for it in eligibility if it.electable and it.address != target.address),
+        electable=tuple(replica for replica in eligibility if replica.electable and replica.address != target.address),
         leaders=tuple(leaders),
         promoter=find_promoter(snapshot, request, target.address, leaders, unsubscribed),
         notes=(
@@ -174,13 +174,13 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsub
         ),
         # The priority of a hidden replica cannot be raised, so it has to be waited for.
         unsuited=tuple(
-            it.address
-            for it in eligibility
-            if not it.hidden
-            and (it.address in short or _is_unsuited(request, compared[it.address], compared[target.address]))
+            replica.address
+            for replica in eligibility
+            if not replica.hidden
+            and (replica.address in short or _is_unsuited(request, compared[replica.address], compared[target.address]))
         ),
         more_harmful=tuple(worse),
-        known_losses=tuple((address, it.loss) for address, it in compared.items() if it.loss),
+        known_losses=tuple((address, comparison.loss) for address, comparison in compared.items() if comparison.loss),
     )
     unwanted = _unwanted_hidden(move)
     if unwanted and move.promoter.by == PromotedBy.SENTINEL:
@@ -197,7 +197,7 @@ def _risks_to_data(snapshot: Snapshot, old_master: Address, target: Comparison) 
             f"{target.address} may lack writes: it runs {replica.program}, and skips any command that it does not know"
             f" from its master, which runs {master.program}"
         )
-    if replica and (unsure := [it.address for it in own_nodes(snapshot) if can_copy(it, replica) is None]):
+    if replica and (unsure := [node.address for node in own_nodes(snapshot) if can_copy(node, replica) is None]):
         yield warning(unknown_format(replica.program, joined(unsure)))
     if target.early_expiry:
         yield warning(target.early_expiry)
@@ -211,13 +211,13 @@ def _without_successor(
     snapshot: Snapshot, old_master: Address, target: Address, replicas: list[Eligibility]
 ) -> list[str]:
     """Warn if every other node has ``replica-priority 0``, as at the end of a migration."""
-    others = [it for it in replicas if it.address != target]
-    if own_priority(snapshot.node(old_master)) != 0 or any(it.priority for it in others):
+    others = [replica for replica in replicas if replica.address != target]
+    if own_priority(snapshot.node(old_master)) != 0 or any(replica.priority for replica in others):
         return []
     return [
         warning(
             f"no node can replace {target} if it fails: replica-priority is 0 on"
-            f" {joined([old_master, *(it.address for it in others)])}.",
+            f" {joined([old_master, *(replica.address for replica in others)])}.",
             "Add a replica, or give one of these nodes another replica-priority.",
         )
     ]
@@ -228,8 +228,8 @@ def _with_older_successors(
 ) -> list[str]:
     """Warn if the next failover can only go to an older version."""
     others = [old_master] if own_priority(snapshot.node(old_master)) != 0 else []
-    others += [it.address for it in replicas if it.address != target and it.priority]
-    if not (others and all(runs_older_version(snapshot, it, target) for it in others)):
+    others += [replica.address for replica in replicas if replica.address != target and replica.priority]
+    if not (others and all(runs_older_version(snapshot, successor, target) for successor in others)):
         return []
     return [
         warning(
@@ -250,14 +250,18 @@ def _aof_notes(
         return (), [f"the switchover waits up to {request.timeout_s:g} s for the append-only file of {target.address}"]
     if may_lack_aof(snapshot, target.address):
         return (), [_aof_warning(target.address)]
-    rivals = [it for it in eligibility if it.electable and it is not target and it.priority <= target.priority]
-    writing = [it.address for it in rivals if may_lack_aof(snapshot, it.address)]
+    rivals = [
+        replica
+        for replica in eligibility
+        if replica.electable and replica is not target and replica.priority <= target.priority
+    ]
+    writing = [rival.address for rival in rivals if may_lack_aof(snapshot, rival.address)]
     if request.target is not None:
         return (), []
     # A priority that cannot be raised must not become a reason to refuse the switchover.
-    if not all(not it.hidden and may(snapshot.node(it.address), SETTING_COMMANDS) for it in rivals):
+    if not all(not rival.hidden and may(snapshot.node(rival.address), SETTING_COMMANDS) for rival in rivals):
         return (), list(map(_aof_warning, writing))
-    return tuple(_aof_note(snapshot, target.address, it) for it in writing), []
+    return tuple(_aof_note(snapshot, target.address, address) for address in writing), []
 
 
 def _aof_note(snapshot: Snapshot, target: Address, passed_over: Address) -> str:
@@ -281,7 +285,7 @@ def _notes_on(request: Request, target: Comparison) -> list[str]:
     unexpected = [row for row in target.differences if row.setting.rpartition(" of ")[2] not in request.edited]
     others = [difference for difference in unexpected if not difference.prevents_failback]
     notes = [f"before the switchover, {target.address} {DIFFERS} {described(others)}"] if others else []
-    if one_way := [it for it in target.differences if it.prevents_failback]:
+    if one_way := [difference for difference in target.differences if difference.prevents_failback]:
         check = as_check(target.address, one_way, WARNING)
         notes.append(warning(f"{check.detail}.", check.remedy))
     return notes + [why for _check, why in target.unread]
@@ -307,24 +311,32 @@ def _more_harmful(
     priority that cannot be raised must not become a reason to refuse the switchover.
     """
     chosen = compared[target.address]
-    rivals = [it for it in eligibility if it.electable and it is not target and it.priority <= target.priority]
-    worse = [it for it in rivals if chosen.made and compared[it.address].harm > chosen.harm]
-    fixed = [it.address for it in rivals if not it.hidden and not may(snapshot.node(it.address), SETTING_COMMANDS)]
-    kept_out = [it.address for it in worse if not it.hidden and not fixed]
+    rivals = [
+        replica
+        for replica in eligibility
+        if replica.electable and replica is not target and replica.priority <= target.priority
+    ]
+    worse = [rival for rival in rivals if chosen.made and compared[rival.address].harm > chosen.harm]
+    fixed = [
+        rival.address
+        for rival in rivals
+        if not rival.hidden and not may(snapshot.node(rival.address), SETTING_COMMANDS)
+    ]
+    kept_out = [rival.address for rival in worse if not rival.hidden and not fixed]
     return kept_out, [
         warning(
-            f"if the promotion is left to Sentinel, it may choose {it.address}, which {DIFFERS}"
-            f" {described(compared[it.address].at_least(Weight.HARMFUL))}. The run cannot prevent that, because "
+            f"if the promotion is left to Sentinel, it may choose {rival.address}, which {DIFFERS}"
+            f" {described(compared[rival.address].at_least(Weight.HARMFUL))}. The run cannot prevent that, because "
             + (
                 "no Sentinel lists that replica."
-                if it.hidden
+                if rival.hidden
                 else f"it lacks the access to change and save replica-priority on {joined(fixed)}."
             ),
-            f"Remove the difference, or give {it.address} a replica-priority above {target.priority}: Sentinel prefers"
-            " lower numbers.",
+            f"Remove the difference, or give {rival.address} a replica-priority above {target.priority}: Sentinel"
+            " prefers lower numbers.",
         )
-        for it in worse
-        if it.address not in kept_out
+        for rival in worse
+        if rival.address not in kept_out
     ]
 
 
@@ -340,11 +352,17 @@ def _short_of_replicas(
     # Without a master every link is down. That does not show which replicas will follow the new master.
     if master is None or not master.reachable or too_few_after(snapshot, target.address):
         return []
-    rivals = [it for it in eligibility if it.electable and not it.hidden and it.address != target.address]
+    rivals = [
+        replica
+        for replica in eligibility
+        if replica.electable and not replica.hidden and replica.address != target.address
+    ]
     # No data are at risk, so a priority that cannot be raised must not become a reason to refuse the move.
-    if not all(may(snapshot.node(it.address), SETTING_COMMANDS) for it in rivals if it.priority <= target.priority):
+    if not all(
+        may(snapshot.node(rival.address), SETTING_COMMANDS) for rival in rivals if rival.priority <= target.priority
+    ):
         return []
-    return [it.address for it in rivals if too_few_after(snapshot, it.address)]
+    return [rival.address for rival in rivals if too_few_after(snapshot, rival.address)]
 
 
 def _choose(
@@ -359,7 +377,11 @@ def _choose(
         if failed := obstacles(request, compared[named.address]):
             raise refuse(failed)
         return named, ()
-    allowed = [it for it in eligibility if not it.hidden and not snapshot.on_host(it.address, request.avoid)]
+    allowed = [
+        replica
+        for replica in eligibility
+        if not replica.hidden and not snapshot.on_host(replica.address, request.avoid)
+    ]
     if request.avoid and not allowed:
         raise refuse(
             [
@@ -384,10 +406,16 @@ def _avoid_remedy(snapshot: Snapshot, request: Request, replicas: list[Eligibili
 
     Avoiding fewer hosts cannot help if one host has all nodes.
     """
-    nodes = [it for it in (snapshot.master_address, *(replica.address for replica in replicas)) if it is not None]
+    nodes = [
+        address
+        for address in (snapshot.master_address, *(replica.address for replica in replicas))
+        if address is not None
+    ]
     if not any(all(snapshot.on_host(node, (host,)) for node in nodes) for host in request.avoid):
         return "Drain fewer hosts at a time, or add a replica elsewhere."
-    example = next((str(it.address) for it in replicas if not it.reasons and not it.hidden), "HOST:PORT")
+    example = next(
+        (str(replica.address) for replica in replicas if not replica.reasons and not replica.hidden), "HOST:PORT"
+    )
     return (
         f"All nodes are on one host. To switch over within it, run failover with target={example} instead of avoid."
         " To drain the host, first add a replica elsewhere."
@@ -398,15 +426,17 @@ def _why_no_replica_is_eligible(
     snapshot: Snapshot, request: Request, allowed: list[Eligibility], compared: Mapping[Address, Comparison]
 ) -> list[Check]:
     """Return the failed checks that explain why no replica in ``allowed`` can be promoted, best replica first."""
-    differing = sorted((compared[it.address] for it in allowed if it.eligible), key=lambda it: it.harm)
-    return [check for it in differing for check in obstacles(request, it)] + [
+    differing = sorted(
+        (compared[replica.address] for replica in allowed if replica.eligible), key=lambda comparison: comparison.harm
+    )
+    return [check for comparison in differing for check in obstacles(request, comparison)] + [
         refusal(
             "no_suitable_replica",
-            f"{it.address} cannot be promoted: {it.why_not}",
-            reason_remedy(snapshot, it.address, it.reasons[0][0], request.max_lag_bytes),
+            f"{replica.address} cannot be promoted: {replica.why_not}",
+            reason_remedy(snapshot, replica.address, replica.reasons[0][0], request.max_lag_bytes),
         )
-        for it in allowed
-        if not it.eligible
+        for replica in allowed
+        if not replica.eligible
     ]
 
 
@@ -419,16 +449,16 @@ def require_target_not_avoided(snapshot: Snapshot, request: Request, target: Add
 
 def _named(snapshot: Snapshot, request: Request, target: Address, eligibility: list[Eligibility]) -> Eligibility:
     """Look up the replica named by the ``target`` option. Raise ``RefusedError`` if it is unknown or not eligible."""
-    named = next((it for it in eligibility if snapshot.same(it.address, target)), None)
+    named = next((replica for replica in eligibility if snapshot.same(replica.address, target)), None)
     if named is None:
         # The target may be the IP address of a replica that only the master lists, by a name.
-        by_name = how_to_resolve(snapshot, [it.address for it in eligibility])
+        by_name = how_to_resolve(snapshot, [replica.address for replica in eligibility])
         raise refuse(
             [
                 refusal(
                     "target_unknown",
                     f"{target} is not a known replica of {snapshot.master_name}; its replicas are"
-                    f" {', '.join(sorted(str(it.address) for it in eligibility))}",
+                    f" {', '.join(sorted(str(replica.address) for replica in eligibility))}",
                     Remedy("Name a replica as Sentinel shows it (topology_info lists them).", by_name),
                 )
             ]
@@ -453,7 +483,7 @@ def _unwanted_hidden(move: Move) -> list[Eligibility]:
     """
     avoid = move.request.avoid
     return [
-        it
-        for it in move.outranking
-        if it.hidden and (move.request.target is not None or move.snapshot.on_host(it.address, avoid))
+        replica
+        for replica in move.outranking
+        if replica.hidden and (move.request.target is not None or move.snapshot.on_host(replica.address, avoid))
     ]

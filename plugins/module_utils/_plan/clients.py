@@ -220,7 +220,7 @@ def duplicate_write_warnings(rows: Sequence[ClientRow]) -> Iterator[str]:
 def socket_warnings(master: Address, rows: Sequence[ClientRow]) -> Iterator[str]:
     """Warn of applications on the master's Unix socket. An exporter belongs there, and only monitors."""
     harmless = HANDSHAKE_COMMANDS | _MONITORING
-    if local := [it for it in rows if "U" in it.flags and it.command.partition("|")[0] not in harmless]:
+    if local := [row for row in rows if "U" in row.flags and row.command.partition("|")[0] not in harmless]:
         yield warning(
             f"{master} has clients on its Unix socket ({clients_in_words(local)}). They stay on that node, so their"
             " writes will fail after the switchover, unless they are a proxy whose clients follow the master.",
@@ -233,7 +233,9 @@ def backup_warnings(snapshot: Snapshot) -> Iterator[str]:
     for node in own_nodes(snapshot):
         attached = node.replication.attached if node.replication else ()
         # Unlike a replica, such a client announces no port. Once it is online, it has the snapshot.
-        if hosts := {it.address.host for it in attached if not it.address.port and it.state != "online"}:
+        if hosts := {
+            replica.address.host for replica in attached if not replica.address.port and replica.state != "online"
+        }:
             yield warning(
                 f"a client on {_truncated_host_list(hosts)} is copying the data of {node.address}, as redis-cli --rdb"
                 " does, and a switchover aborts such a copy.",

@@ -227,7 +227,7 @@ def _explain_repairs(snapshot: Snapshot, repairs: list[Repair]) -> str:
         )
     nodes = (snapshot.node(repair.address) for repair in repairs)
     chains = "; ".join(
-        f"{it.address} follows the replica {it.replication.master}" for it in nodes if it and it.replication
+        f"{node.address} follows the replica {node.replication.master}" for node in nodes if node and node.replication
     )
     return (
         f"{chains}. Possible causes: an outdated replicaof from a file or configuration management, or an interrupted"
@@ -293,7 +293,9 @@ def _require_time(request: Request) -> None:
 
 def _unmatched_hosts(snapshot: Snapshot, request: Request) -> list[str]:
     """Return a note on the hosts in ``avoid`` that run no server of this deployment, since they may be typos."""
-    unmatched = [host for host in request.avoid if not any(snapshot.on_host(it, (host,)) for it in snapshot.servers)]
+    unmatched = [
+        host for host in request.avoid if not any(snapshot.on_host(server, (host,)) for server in snapshot.servers)
+    ]
     return [f"no server of {request.master_name} is on {', '.join(unmatched)}"] if unmatched else []
 
 

@@ -171,11 +171,15 @@ class Plan:
     @property
     def optional_overrides(self) -> list[PriorityOverride]:
         """Return the precautions against replicas that catch up too, so that promoting one would lose no write."""
-        return [it for it in self.priority_overrides if it.is_precaution and it.address in self.other_candidates]
+        return [
+            override
+            for override in self.priority_overrides
+            if override.is_precaution and override.address in self.other_candidates
+        ]
 
     def without_optional_overrides(self) -> Plan:
         """Return a plan in which Sentinel may also choose the replicas of ``optional_overrides``."""
-        required = tuple(it for it in self.priority_overrides if it not in self.optional_overrides)
+        required = tuple(override for override in self.priority_overrides if override not in self.optional_overrides)
         return replace(self, priority_overrides=required, any_candidate=True)
 
     @property
@@ -195,7 +199,7 @@ class Plan:
             return self
 
         def swapped(nodes: tuple[Address, ...]) -> tuple[Address, ...]:
-            return tuple(self.replica_to_promote if it == replica else it for it in nodes)
+            return tuple(self.replica_to_promote if node == replica else node for node in nodes)
 
         return replace(
             self, new_master=replica, other_candidates=swapped(self.other_candidates), others=swapped(self.others)
@@ -231,7 +235,10 @@ class Plan:
             "leaders": [str(address) for address in self.leaders],
             "promotion": text_or_none(self.promotion),
             "promotion_reason": self.promotion_reason or None,
-            "steering": {str(it.address): {"from": it.priority, "to": it.raised} for it in self.priority_overrides},
+            "steering": {
+                str(override.address): {"from": override.priority, "to": override.raised}
+                for override in self.priority_overrides
+            },
             "repairs": [str(repair) for repair in self.repairs],
             "notes": [*self.notes, *(self.pause_notes if self.action == Action.MOVE else ())],
             "steps": steps(self),
@@ -274,8 +281,9 @@ def steps(plan: Plan) -> list[str]:
     if plan.action in (Action.NOTHING, Action.REPAIR) or plan.new_master is None:
         return repairs
     raised = [
-        f"{RAISE_PRIORITY} on {it.address} from {it.priority} to {it.raised}, so that Sentinel ranks it lower"
-        for it in plan.priority_overrides
+        f"{RAISE_PRIORITY} on {override.address} from {override.priority} to {override.raised}, so that Sentinel"
+        " ranks it lower"
+        for override in plan.priority_overrides
     ]
     lowered = [RESTORE_PRIORITIES] if plan.priority_overrides else []
     before = (

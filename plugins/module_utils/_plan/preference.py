@@ -26,8 +26,8 @@ def on_preferred_hosts(snapshot: Snapshot, request: Request, replicas: Sequence[
 
     Unreachable replicas are left out, unless all are unreachable, because a switchover to one would be refused.
     """
-    reachable = [it for it in replicas if is_reachable(snapshot, it.address)] or replicas
-    return [it for it in reachable if snapshot.on_host(it.address, request.prefer)]
+    reachable = [replica for replica in replicas if is_reachable(snapshot, replica.address)] or replicas
+    return [replica for replica in reachable if snapshot.on_host(replica.address, request.prefer)]
 
 
 def shared_zone(snapshot: Snapshot, replica: Address) -> str:
@@ -50,16 +50,20 @@ def preference_notes(
     ``target`` is the chosen replica. If it is on a preferred host too, equally good replicas get no note. ``compared``
     has each replica's differences from the master.
     """
-    empty = [host for host in request.prefer if not any(snapshot.on_host(it.address, (host,)) for it in replicas)]
+    empty = [
+        host for host in request.prefer if not any(snapshot.on_host(replica.address, (host,)) for replica in replicas)
+    ]
     notes = [f"prefer: no replica of {snapshot.master_name} is on {', '.join(empty)}"] if empty else []
     is_met = snapshot.on_host(target, request.prefer)
     named = request.target is not None and not request.is_proposal
     otherwise = "" if is_met else f"the target is {target}" if named else f"the plan has chosen {target}"
-    for it in replicas:
-        if it.address != target and snapshot.on_host(it.address, request.prefer):
-            why = _ineligible(snapshot, request, it) or _worse(snapshot, compared[it.address], compared[target])
+    for replica in replicas:
+        if replica.address != target and snapshot.on_host(replica.address, request.prefer):
+            why = _ineligible(snapshot, request, replica) or _worse(
+                snapshot, compared[replica.address], compared[target]
+            )
             if why or otherwise:
-                notes.append(f"prefer: {it.address} is passed over: {why or otherwise}")
+                notes.append(f"prefer: {replica.address} is passed over: {why or otherwise}")
     return [*notes, *(_other_version(snapshot, target) if is_met else ())]
 
 

@@ -32,11 +32,13 @@ FURTHER_MASTER_S = 3.0
 
 def _against_rivals(move: Move) -> tuple[PriorityOverride, ...]:
     """Return the ``replica-priority`` increases on other replicas that make Sentinel promote the target."""
-    return tuple(PriorityOverride(it.address, it.priority) for it in move.outranking if not it.hidden)
+    return tuple(
+        PriorityOverride(replica.address, replica.priority) for replica in move.outranking if not replica.hidden
+    )
 
 
 def unsteerable_rivals(move: Move) -> list[Address]:
-    nodes = ((it.address, move.snapshot.node(it.address)) for it in _against_rivals(move))
+    nodes = ((override.address, move.snapshot.node(override.address)) for override in _against_rivals(move))
     return [address for address, node in nodes if not may(node, SETTING_COMMANDS)]
 
 
@@ -62,7 +64,7 @@ def fenced_overrides(move: Move) -> tuple[PriorityOverride, ...]:
     replicas if Sentinel must choose one in particular.
     """
     will_do = any_candidate_will_do(move)
-    return tuple(it for it in _against_rivals(move) if it.address in move.lagging or not will_do)
+    return tuple(override for override in _against_rivals(move) if override.address in move.lagging or not will_do)
 
 
 def with_single_choice(snapshot: Snapshot, plan: Plan) -> Plan:
@@ -72,8 +74,10 @@ def with_single_choice(snapshot: Snapshot, plan: Plan) -> Plan:
     than the leader chose, nobody corrects that, and the writes to the promoted one are lost.
     """
     priorities = dict(plan.priorities)
-    rivals = [it for it in plan.other_candidates if priorities[it] <= priorities[plan.replica_to_promote]]
-    can_steer = all(any(snapshot.rows(it)) and may(snapshot.node(it), SETTING_COMMANDS) for it in rivals)
+    rivals = [
+        candidate for candidate in plan.other_candidates if priorities[candidate] <= priorities[plan.replica_to_promote]
+    ]
+    can_steer = all(any(snapshot.rows(rival)) and may(snapshot.node(rival), SETTING_COMMANDS) for rival in rivals)
     if plan.promotion != PromotedBy.MODULE or not can_steer:
         return plan
     return replace(steered_away_from(plan, rivals), any_candidate=False)
@@ -81,7 +85,7 @@ def with_single_choice(snapshot: Snapshot, plan: Plan) -> Plan:
 
 def steered_away_from(plan: Plan, replicas: Collection[Address]) -> Plan:
     """Return a plan that also tries to raise the priority of those ``replicas`` that are among its candidates."""
-    raised = {it.address for it in plan.priority_overrides}
+    raised = {override.address for override in plan.priority_overrides}
     more = (
         PriorityOverride(address, priority, is_precaution=True)
         for address, priority in plan.priorities
@@ -97,10 +101,10 @@ def precautionary_overrides(move: Move) -> list[PriorityOverride]:
     other nodes. A lagging replica must then rank behind the old master, which has every write.
     """
     return [
-        PriorityOverride(it.address, it.priority, is_precaution=True)
-        for it in move.electable
-        if it.address in move.lagging and move.target.priority < it.priority < OVERRIDE_PRIORITY
-        if not it.hidden and may(move.snapshot.node(it.address), SETTING_COMMANDS)
+        PriorityOverride(replica.address, replica.priority, is_precaution=True)
+        for replica in move.electable
+        if replica.address in move.lagging and move.target.priority < replica.priority < OVERRIDE_PRIORITY
+        if not replica.hidden and may(move.snapshot.node(replica.address), SETTING_COMMANDS)
     ]
 
 
@@ -111,8 +115,8 @@ def within_deadline(plan: Plan, deadline_s: float | None, now_s: float, masters_
         return plan
     text = warning(
         f"not_after is at most {near_s:g} s away, so the run does not take the time to rank"
-        f" {joined(it.address for it in plan.optional_overrides)} last with replica-priority. Sentinel may therefore"
-        f" choose another replica than {plan.replica_to_promote}.",
+        f" {joined(override.address for override in plan.optional_overrides)} last with replica-priority. Sentinel"
+        f" may therefore choose another replica than {plan.replica_to_promote}.",
         "Check in the result which replica has become the master. To keep this precaution, set a later not_after.",
     )
     return replace(plan.without_optional_overrides(), notes=(*plan.notes, text))
@@ -126,8 +130,12 @@ def without_lagging(plan: Plan, lagging: Collection[Address]) -> Plan:
     priorities = dict(plan.priorities)
     target_priority = priorities[plan.replica_to_promote]
     # Raising the priority of a candidate was only a precaution. Now that it lags, that may be a must.
-    kept = [it for it in plan.priority_overrides if not (it in plan.optional_overrides and it.address in lagging)]
-    raised = {it.address for it in kept}
+    kept = [
+        override
+        for override in plan.priority_overrides
+        if not (override in plan.optional_overrides and override.address in lagging)
+    ]
+    raised = {override.address for override in kept}
     more = tuple(
         PriorityOverride(address, priorities[address], is_precaution=priorities[address] > target_priority)
         for address in plan.other_candidates
@@ -151,6 +159,10 @@ def with_rejoined(plan: Plan, rejoined: Mapping[Address, int]) -> Plan:
         priorities=(*plan.priorities, *rejoined.items()),
         priority_overrides=(
             *plan.priority_overrides,
-            *(() if plan.any_candidate else (PriorityOverride(*it) for it in rejoined.items())),
+            *(
+                ()
+                if plan.any_candidate
+                else (PriorityOverride(*address_and_priority) for address_and_priority in rejoined.items())
+            ),
         ),
     )

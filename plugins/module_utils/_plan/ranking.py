@@ -37,9 +37,13 @@ def obstacles(request: Request, comparison: Comparison) -> list[Check]:
 def equally_suited(snapshot: Snapshot, request: Request) -> tuple[Address, ...]:
     """Return the replica that would be promoted, followed by all replicas that rank equally."""
     eligibility = assess_for_switchover(snapshot, request.max_lag_bytes)
-    allowed = [it for it in eligibility if not it.hidden and not snapshot.on_host(it.address, request.avoid)]
-    compared = {it.address: compare(snapshot, it.address) for it in allowed}
-    return tuple(it.address for it in best_suited(snapshot, request, allowed, compared)[0])
+    allowed = [
+        replica
+        for replica in eligibility
+        if not replica.hidden and not snapshot.on_host(replica.address, request.avoid)
+    ]
+    compared = {replica.address: compare(snapshot, replica.address) for replica in allowed}
+    return tuple(replica.address for replica in best_suited(snapshot, request, allowed, compared)[0])
 
 
 def best_suited(
@@ -50,36 +54,41 @@ def best_suited(
     ``compared`` has each replica's differences from the master.
     The first replica returned is the one to promote. The list is empty if none can be promoted.
     """
-    eligible = [it for it in allowed if it.eligible]
-    able = [it for it in eligible if not obstacles(request, compared[it.address])]
+    eligible = [replica for replica in allowed if replica.eligible]
+    able = [replica for replica in eligible if not obstacles(request, compared[replica.address])]
     if not able:
         return [], ()
     # Without a master every link is down. That does not show which replicas will follow, and must not outweigh their
     # data.
-    takes_writes = [it for it in able if not too_few_after(snapshot, it.address) or _is_master_gone(snapshot)] or able
+    takes_writes = [
+        replica for replica in able if not too_few_after(snapshot, replica.address) or _is_master_gone(snapshot)
+    ] or able
     suited, notes = _suited_by_data(snapshot, request, takes_writes, compared)
-    suited = [it for it in suited if not may_lack_aof(snapshot, it.address)] or suited
+    suited = [replica for replica in suited if not may_lack_aof(snapshot, replica.address)] or suited
     first = compared[suited[0].address]
     # Slight differences decide only between equals. A replica that cannot be asked has none that are known, which is no
     # merit.
-    unlike = {it: (compared[it.address].made != first.made, len(compared[it.address].differences)) for it in suited}
+    unlike = {
+        replica: (compared[replica.address].made != first.made, len(compared[replica.address].differences))
+        for replica in suited
+    }
     most_alike = min(suited, key=unlike.__getitem__)
-    chosen = min(suited, key=lambda it: (unlike[it], not shared_zone(snapshot, it.address)))
+    chosen = min(suited, key=lambda replica: (unlike[replica], not shared_zone(snapshot, replica.address)))
     best = compared[chosen.address]
     passed_over = [
-        compared[it.address]
-        for it in eligible
-        if obstacles(request, compared[it.address])
-        or compared[it.address].harm > best.harm
-        or (it is suited[0] and it is not most_alike)
+        compared[replica.address]
+        for replica in eligible
+        if obstacles(request, compared[replica.address])
+        or compared[replica.address].harm > best.harm
+        or (replica is suited[0] and replica is not most_alike)
     ]
     equals, by_zone = _suited_by_zone(snapshot, chosen, suited)
     return equals, (
         *notes,
         *by_zone,
         *(
-            f"{best.address} is preferred to {it.address}, which {DIFFERS} {described(it.differences)}"
-            for it in passed_over
+            f"{best.address} is preferred to {replica.address}, which {DIFFERS} {described(replica.differences)}"
+            for replica in passed_over
         ),
     )
 
@@ -103,7 +112,14 @@ def _suited_by_zone(
     Return the remaining replicas with ``chosen`` first, and a note if any were dropped.
     """
     zone = shared_zone(snapshot, chosen.address)
-    equals = [chosen, *(it for it in suited if it is not chosen and (not zone or shared_zone(snapshot, it.address)))]
+    equals = [
+        chosen,
+        *(
+            replica
+            for replica in suited
+            if replica is not chosen and (not zone or shared_zone(snapshot, replica.address))
+        ),
+    ]
     if len(equals) == len(suited):
         return equals, ()
     return equals, (f"{chosen.address} is preferred for its availability zone {shown(zone)}, which is the master's",)
@@ -116,10 +132,12 @@ def _least_harmful(replicas: list[Eligibility], compared: Mapping[Address, Compa
     """
     if not compared[replicas[0].address].made:
         return replicas
-    least = min(compared[it.address].harm for it in replicas if compared[it.address].made)
-    if not any(compared[it.address].harm > least for it in replicas):
+    least = min(compared[replica.address].harm for replica in replicas if compared[replica.address].made)
+    if not any(compared[replica.address].harm > least for replica in replicas):
         return replicas
-    return [it for it in replicas if compared[it.address].made and compared[it.address].harm == least]
+    return [
+        replica for replica in replicas if compared[replica.address].made and compared[replica.address].harm == least
+    ]
 
 
 def _suited_by_data(
@@ -130,8 +148,8 @@ def _suited_by_data(
     The criteria are, in order: no critical difference from the master, no skipped replication commands, the least
     harmful differences, a preferred host, priority, version, and (if the master is down) the offset.
     """
-    sound = [it for it in replicas if not compared[it.address].at_least(Weight.CRITICAL)] or replicas
-    complete = [it for it in sound if not skipped_writes(snapshot.node(it.address))]
+    sound = [replica for replica in replicas if not compared[replica.address].at_least(Weight.CRITICAL)] or replicas
+    complete = [replica for replica in sound if not skipped_writes(snapshot.node(replica.address))]
     harmless = _least_harmful(complete or sound, compared)
     suited, notes = _suited_by_version(snapshot, on_preferred_hosts(snapshot, request, harmless) or harmless)
     suited = _most_advanced(snapshot, suited)
@@ -154,9 +172,9 @@ def _most_advanced(snapshot: Snapshot, replicas: list[Eligibility]) -> list[Elig
     """
     if not _is_master_gone(snapshot):
         return replicas
-    offsets = {it: _offset(snapshot, it.address) for it in replicas}
+    offsets = {replica: _offset(snapshot, replica.address) for replica in replicas}
     highest = max(offsets.values())
-    return [it for it in replicas if offsets[it] == highest]
+    return [replica for replica in replicas if offsets[replica] == highest]
 
 
 def _offset(snapshot: Snapshot, replica: Address) -> int:
@@ -179,18 +197,20 @@ def _suited_by_version(snapshot: Snapshot, eligible: list[Eligibility]) -> tuple
     newer master sends, and an older master may lack what clients use.
     """
     first = eligible[0]
-    equals = [(it, snapshot.node(it.address)) for it in eligible if it.priority == first.priority]
-    known = [(it, node) for it, node in equals if node is not None and node.reachable]
+    equals = [(replica, snapshot.node(replica.address)) for replica in eligible if replica.priority == first.priority]
+    known = [(replica, node) for replica, node in equals if node is not None and node.reachable]
     master = snapshot.node(snapshot.master_address)
     if master is None or not master.reachable or known[:1] != equals[:1]:
-        return [it for it, _node in equals], ()
+        return [replica for replica, _node in equals], ()
 
     def unlike_the_master(candidate: tuple[Eligibility, NodeView]) -> int:
         node = candidate[1]
         return 0 if node.same_series(master) else 2 if node.older_than(master) else 1
 
     best, runs = min(known, key=unlike_the_master)
-    suited = [it for it, node in known if unlike_the_master((it, node)) == unlike_the_master((best, runs))]
+    suited = [
+        replica for replica, node in known if unlike_the_master((replica, node)) == unlike_the_master((best, runs))
+    ]
     if best is first:
         return suited, ()
     passed = known[0][1]

@@ -164,8 +164,8 @@ def _require_logins(move: Move, blockers: list[Check]) -> None:
     The error also lists ``blockers``, the failed checks that ruled out the preferred ``fenced`` strategy.
     """
     _require_master_recently_seen(move)
-    addresses = (move.old_master, move.target.address, *(it.address for it in move.electable))
-    failed = [check for it in addresses for check in _unreachable_checks(it, move.snapshot.node(it))]
+    addresses = (move.old_master, move.target.address, *(replica.address for replica in move.electable))
+    failed = [check for address in addresses for check in _unreachable_checks(address, move.snapshot.node(address))]
     if not failed:
         return
     error = refuse([*failed, *(check for check in blockers if check not in failed)])
@@ -303,9 +303,9 @@ def _fenced(move: Move, _blockers: list[Check]) -> Plan:
     snapshot, target, promoter = move.snapshot, move.target, move.promoter
     node = _known(snapshot.node(move.old_master))
     not_waited = (
-        f"the run does not wait for the replica {it.address} to catch up: {it.why_not}"
-        for it in move.electable
-        if not it.in_sync
+        f"the run does not wait for the replica {replica.address} to catch up: {replica.why_not}"
+        for replica in move.electable
+        if not replica.in_sync
     )
     pause_ms, pause_cause = promotion_pause(snapshot, target.address, promoter.by)
     plan = Plan(
@@ -313,11 +313,14 @@ def _fenced(move: Move, _blockers: list[Check]) -> Plan:
         move.old_master,
         strategy=Strategy.FENCED,
         new_master=target.address,
-        other_candidates=tuple(it.address for it in move.waited),
+        other_candidates=tuple(replica.address for replica in move.waited),
         others=move.others,
         lagging=move.lagging,
         priority_overrides=(*fenced_overrides(move), *precautionary_overrides(move)),
-        priorities=((target.address, target.priority), *((it.address, it.priority) for it in move.electable)),
+        priorities=(
+            (target.address, target.priority),
+            *((replica.address, replica.priority) for replica in move.electable),
+        ),
         any_candidate=any_candidate_will_do(move),
         leaders=promoter.leaders,
         promotion=promoter.by,

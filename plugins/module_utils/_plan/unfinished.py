@@ -64,7 +64,10 @@ def _failover_timeout_repairs(snapshot: Snapshot) -> Iterator[Repair]:
     It restores the highest value among the unaffected Sentinels, or else Sentinel's default.
     """
     found = {view.address: view.master.failover_timeout_ms for view in snapshot.monitoring_sentinels if view.master}
-    usual_ms = max((it for it in found.values() if it not in LOWERED_TIMEOUTS_MS), default=DEFAULT_TIMEOUT_MS)
+    usual_ms = max(
+        (timeout_ms for timeout_ms in found.values() if timeout_ms not in LOWERED_TIMEOUTS_MS),
+        default=DEFAULT_TIMEOUT_MS,
+    )
     for sentinel, milliseconds in found.items():
         if milliseconds in LOWERED_TIMEOUTS_MS:
             yield Repair(sentinel, (("failover-timeout", usual_ms),), on_sentinel=True)
@@ -260,9 +263,9 @@ def _was_most_recent_master(snapshot: Snapshot, request: Request, old: Address, 
     The one that the other replicas point to was the last master. Without other replicas, the user's options decide. A
     wrong answer loses no data: neither node is promoted before it has caught up with the other.
     """
-    followed = [_master_of_replica(snapshot, it) for it in known_replicas(snapshot, (old, reported))]
-    if any(snapshot.same(it, old) or snapshot.same(it, reported) for it in followed):
-        return not any(snapshot.same(it, reported) for it in followed)
+    followed = [_master_of_replica(snapshot, replica) for replica in known_replicas(snapshot, (old, reported))]
+    if any(snapshot.same(master, old) or snapshot.same(master, reported) for master in followed):
+        return not any(snapshot.same(master, reported) for master in followed)
     if request.expected_master is not None:
         return snapshot.same(request.expected_master, old)
     if request.target is not None:
@@ -388,7 +391,9 @@ def plan_to_finish_move(
     ]
     if candidate.is_master and request.promotion != PromotedBy.SENTINEL:
         # That master takes writes. A failover for the sake of a script could promote a third node, and lose them.
-        promoter = choose_promoter(snapshot, shown, [it.address for it in leaders], PromotedBy.MODULE, unsubscribed)
+        promoter = choose_promoter(
+            snapshot, shown, [leader.address for leader in leaders], PromotedBy.MODULE, unsubscribed
+        )
         if promoter.by == PromotedBy.MODULE and scripted_sentinels(snapshot):
             notes.append(
                 f"{shown} is a master already; the run only announces it, so no Sentinel calls its"
@@ -417,7 +422,7 @@ def _plan_to_restore(snapshot: Snapshot, master: Address, repairs: tuple[Repair,
     Return ``None`` if a replica is ahead of it, as after a restart. Sentinel then promotes a node that has more data.
     """
     others, node = known_replicas(snapshot, (master,)), snapshot.node(master)
-    offsets = [it.replication.offset for it in map(snapshot.node, others) if it and it.replication]
+    offsets = [replica.replication.offset for replica in map(snapshot.node, others) if replica and replica.replication]
     if node is None or node.replication is None or max(offsets, default=0) > node.replication.offset:
         return None
     return Plan(

@@ -68,7 +68,9 @@ def announce(job: Job, snapshot: Snapshot, node: NodeView) -> dict[Address, str]
         commands.append(("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name))
         replies = pool.sentinel(address).query_many(commands, keep_errors=True)
         raise_first_error(replies[-1:])
-        refusals[address] = {sent[0]: it.message for sent, it in zip(commands, replies) if isinstance(it, ServerError)}
+        refusals[address] = {
+            sent[0]: reply.message for sent, reply in zip(commands, replies) if isinstance(reply, ServerError)
+        }
         host, port = replies[-1]
         return Address(str(host), int(port))
 

@@ -143,7 +143,9 @@ def given_up(evidence: Evidence, has_target: bool = False) -> frozenset[Address]
     for node in evidence.nodes:
         if is_marked_for_overwrite(node) and follows_itself(snapshot, node):
             found.add(node.address)
-        survivors = [it for it in evidence.loaded if is_loading(node) and evidence.has_outlived_snapshot(it, node)]
+        survivors = [
+            replica for replica in evidence.loaded if is_loading(node) and evidence.has_outlived_snapshot(replica, node)
+        ]
         if any(has_target or _may_replace_loading_master(evidence, replica, node) for replica in survivors):
             found.add(node.address)
     return frozenset(found)

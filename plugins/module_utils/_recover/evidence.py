@@ -97,7 +97,7 @@ class Evidence:
         views = self.snapshot.monitoring_sentinels
         masters = (node for node in self.nodes if node.is_master and views)
         return next(
-            (node for node in masters if all(self.snapshot.same(it.current, node.address) for it in views)), None
+            (node for node in masters if all(self.snapshot.same(view.current, node.address) for view in views)), None
         )
 
     def was_held_before(self, node: NodeView) -> bool:

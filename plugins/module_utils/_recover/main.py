@@ -435,7 +435,7 @@ class _RecoverRun:
         finally:
             choice, evidence = recovery.choice, recovery.advice.evidence
             members = self._triage.members = recovery.advice.members
-            self._returned = {it.address for it in silent} - {it.address for it in members.silent}
+            self._returned = {node.address for node in silent} - {node.address for node in members.silent}
             has_new_doubts = (choice.lacking, choice.unproved) != (first.lacking, first.unproved)
             has_new_choice = has_new_doubts or choice.master.address != first.master.address
             if has_new_choice:

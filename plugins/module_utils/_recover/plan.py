@@ -151,7 +151,9 @@ def require_own_nodes(snapshot: Snapshot, members: Members) -> None:
     if not snapshot.monitoring_sentinels and not members.answering:
         raise no_sentinel(snapshot)
     if members.strangers and not members.answering:
-        reasons = "; ".join(f"{address} is left alone, because {it.why}" for address, it in members.strangers.items())
+        reasons = "; ".join(
+            f"{address} is left alone, because {stranger.why}" for address, stranger in members.strangers.items()
+        )
         raise failure("no_node", f"no node of {snapshot.master_name} answers: {reasons}")
     for node in snapshot.nodes:
         if node.address in members.strangers and node.reachable and is_reported(snapshot, node):
@@ -187,7 +189,9 @@ def require_no_rival(members: Members, snapshot: Snapshot) -> None:
 def require_reachable(snapshot: Snapshot, master: NodeView) -> None:
     """Fail if the chosen master is known only by a loopback address, while the Sentinels use real ones."""
     reported = [view.current for view in snapshot.monitoring_sentinels if view.current]
-    if is_loopback(snapshot.address_to_send(master.address).host) and not any(is_loopback(it.host) for it in reported):
+    if is_loopback(snapshot.address_to_send(master.address).host) and not any(
+        is_loopback(address.host) for address in reported
+    ):
         raise failure(
             "option_invalid",
             f"other hosts cannot reach the master at {master.address}, which is a loopback address",

@@ -184,7 +184,9 @@ def _may_stay_held(evidence: Evidence, master: NodeView, node: NodeView, also: S
     replicas. Nodes that earlier runs blocked do not count as replicas, nor do those in ``also``, which this run leaves
     blocked.
     """
-    held = [it.address for it in evidence.nodes if it is node or it in also or evidence.was_held_before(it)]
+    held = [
+        other.address for other in evidence.nodes if other is node or other in also or evidence.was_held_before(other)
+    ]
     return evidence.can_spare(master, held) or has_strong_evidence(evidence, master, node)
 
 

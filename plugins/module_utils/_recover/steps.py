@@ -181,7 +181,11 @@ class Recovery:
             return False
         # A Sentinel that the announcement has reset no longer lists them.
         request = replace(self._request, nodes=(*self._request.nodes, *(node.address for node in silent)))
-        masters = {pool.endpoint(it.address): it for it in members_of(*survey(pool, request)).answering if it.is_master}
+        masters = {
+            pool.endpoint(member.address): member
+            for member in members_of(*survey(pool, request)).answering
+            if member.is_master
+        }
         returned = [masters[place] for node in silent if (place := pool.endpoint(node.address)) in masters]
         for node in returned:
             self.job.note(warning(f"{node.address} has returned as a second master during the run"))

@@ -120,7 +120,11 @@ def _replication_peers(pool: ConnectionPool, nodes: Iterable[NodeView]) -> list[
     found = []
     for node in nodes:
         attached = [place.address for place in node.replication.attached] if node.replication else []
-        links = [it for it in (master_address_of(node), *attached) if it is not None and it.port > CLOSED_PORT]
+        links = [
+            address
+            for address in (master_address_of(node), *attached)
+            if address is not None and address.port > CLOSED_PORT
+        ]
         locate_linked(pool, node.address, links)
         found += links
     return found

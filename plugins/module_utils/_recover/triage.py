@@ -149,7 +149,9 @@ class Triage:
         # A node vouches for the chosen one if that has all its writes. An empty node has none to vouch with.
         covered = [node for node in choice.others if has_data(node) and self.evidence.covers(choice.master, node)]
         nodes = [choice.master, *covered]
-        return assess_outage(snapshot, [it if it.is_master else self._cut_off.get(it.run_id, it) for it in nodes])
+        return assess_outage(
+            snapshot, [node if node.is_master else self._cut_off.get(node.run_id, node) for node in nodes]
+        )
 
     def refresh(self) -> None:
         """Query again the nodes and Sentinels that answered last time."""
@@ -279,7 +281,9 @@ class Triage:
         self.update_holds(nodes, is_lasting=True, keep_priority=best)
         if self.job.check_mode or not best:
             return
-        self.holds.hold(self.evidence, [it for it in self.evidence.nodes if it.address in best], is_promotable=True)
+        self.holds.hold(
+            self.evidence, [replica for replica in self.evidence.nodes if replica.address in best], is_promotable=True
+        )
         self.refresh()
         for node in self.evidence.nodes:
             if node.address in best and is_held(node) and own_priority(node):

@@ -82,12 +82,16 @@ def endangered(
     found = dict.fromkeys(nodes, "")
     before: dict[Address, Reading] = {}
     for _waited_s in polling_loop(Clock(), STEP_S, PATIENCE_S):
-        now = {node: it for node, it in pool.gather(found, ask).items() if not isinstance(it, ServerError)}
+        now = {
+            node: reading for node, reading in pool.gather(found, ask).items() if not isinstance(reading, ServerError)
+        }
         if before:
-            found = {node: text for node, it in now.items() if (text := eager_clients(before[node], it))}
+            found = {node: text for node, reading in now.items() if (text := eager_clients(before[node], reading))}
         else:
             found = {
-                node: "" for node, it in now.items() if may_return_as_master(it, node in unsaved, node in roleless)
+                node: ""
+                for node, reading in now.items()
+                if may_return_as_master(reading, node in unsaved, node in roleless)
             }
         if not found:
             break

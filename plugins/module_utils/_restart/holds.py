@@ -40,7 +40,7 @@ def save(client: Client, timeout_s: float) -> dict[str, Any]:
     try:
         names = ("dir", "dbfilename", "rdb-del-sync-files", _SERVES)
         folder, name, is_deleted, serves = (
-            "".join(it[1:]) for it in client.query_many([("CONFIG", "GET", it) for it in names])
+            "".join(reply[1:]) for reply in client.query_many([("CONFIG", "GET", setting) for setting in names])
         )
         if is_deleted == "yes":
             return {"fault": "its rdb-del-sync-files asks that no data stay on disk"}

@@ -69,17 +69,21 @@ def begin_watch(
 
     Do not if one is a master, if one is in ``gated`` and endangered by clients, or unless ``run`` alone has the lock.
     """
-    if found := endangered(pool, *(list(map(parse_address, it)) for it in (gated, unsaved, roleless))):
+    if found := endangered(pool, *(list(map(parse_address, addresses)) for addresses in (gated, unsaved, roleless))):
         return {"watcher_file": "", "endangered": {str(node): clients for node, clients in found.items()}}
     snapshots = take_snapshots(pool, nodes)
-    for name, them in nodes.items():
-        if any(snapshots[name].same(parse_address(it), snapshots[name].master_address) for it in them):
+    for name, master_nodes in nodes.items():
+        if any(snapshots[name].same(parse_address(node), snapshots[name].master_address) for node in master_nodes):
             return {"watcher_file": "", "masters": [name]}
     # Any node may die meanwhile, so the lock is looked for on all nodes of a master.
     locked = [node.address for snapshot in list(snapshots.values())[:1] for node in own_nodes(snapshot)]
     if runs_on(pool, locked).keys() != {run}:
         return {"watcher_file": "", "is_unlocked": True}
-    watchers = [it for name, them in nodes.items() for it in _watchers(pool, snapshots[name], them, rewrite)]
+    watchers = [
+        watcher
+        for name, master_nodes in nodes.items()
+        for watcher in _watchers(pool, snapshots[name], master_nodes, rewrite)
+    ]
     pool.close()
     with suppress(OSError):
         return {"watcher_file": _start(watchers, Run(run, locked, timeout_s)) if watchers else ""}
@@ -98,19 +102,21 @@ def end_watch(
 
     A second master that the watcher has missed is dealt with now.
     """
-    views = {it: snapshots[name].node(parse_address(it)) for name, them in nodes.items() for it in them}
-    running = {it: view for it, view in views.items() if view and view.run_id and not is_loading(view)}
-    returns, is_changed = _read(file, {it: view.run_id for it, view in running.items()}), False
-    for name, them in nodes.items():
-        missed = [parse_address(it) for it in them if returns.get(it) == Return.UNSEEN]
+    views = {
+        node: snapshots[name].node(parse_address(node)) for name, master_nodes in nodes.items() for node in master_nodes
+    }
+    running = {node: view for node, view in views.items() if view and view.run_id and not is_loading(view)}
+    returns, is_changed = _read(file, {node: view.run_id for node, view in running.items()}), False
+    for name, master_nodes in nodes.items():
+        missed = [parse_address(node) for node in master_nodes if returns.get(node) == Return.UNSEEN]
         for watcher in _watchers(pool, snapshots[name], map(str, second_masters(snapshots[name], missed)), rewrite):
             with closing(watcher.pool):
                 # Its statistics say nothing about an earlier restart, so it stays unseen at best.
                 found, is_changed = max(Return.UNSEEN, watcher.end_second_master(), key=list(Return).index), True
                 returns[str(watcher.node.address)] = found
-    result = {"returns": {node: str(it) for node, it in returns.items()}, "changed": is_changed}
-    for name, them in nodes.items():
-        if written := [it for it in them if returns.get(it) in (Return.HELD, Return.WRITTEN)]:
+    result = {"returns": {node: str(how_returned) for node, how_returned in returns.items()}, "changed": is_changed}
+    for name, master_nodes in nodes.items():
+        if written := [node for node in master_nodes if returns.get(node) in (Return.HELD, Return.WRITTEN)]:
             return {**result, **_failure(pool, take_snapshots(pool, [name])[name], written[0], returns[written[0]])}
     if is_settled and file:
         Path(file).unlink(missing_ok=True)
@@ -124,7 +130,7 @@ def save_held(pool: ConnectionPool, timeout_s: float, file: str, known: Sequence
     """
     nodes = {*known, *(node for node, found in _read(file, {}).items() if found == Return.HELD)}
     saved = {node: save(pool.node(parse_address(node)), timeout_s) for node in sorted(nodes)}
-    return {"held": [{"node": node, "cause": _cause(pool, node), **it} for node, it in saved.items() if it]}
+    return {"held": [{"node": node, "cause": _cause(pool, node), **dump} for node, dump in saved.items() if dump]}
 
 
 def _failure(pool: ConnectionPool, snapshot: Snapshot, node: str, found: Return) -> dict[str, Any]:
@@ -183,8 +189,8 @@ def _start(watchers: Sequence[Watcher], run: Run) -> str:
     def watch() -> None:
         sys.setswitchinterval(0.001)
         over = threading.Event()
-        threads = [threading.Thread(target=it.watch, args=(over.is_set, tell)) for it in watchers]
-        before = [it.node.run_id for it in watchers]
+        threads = [threading.Thread(target=watcher.watch, args=(over.is_set, tell)) for watcher in watchers]
+        before = [watcher.node.run_id for watcher in watchers]
         for thread in threads:
             thread.start()
         _wait_while_needed(watchers, before, Path(path), run)
@@ -211,12 +217,12 @@ def _wait_while_needed(watchers: Sequence[Watcher], before: Sequence[str], file:
         heard_s = alive_s = 0.0
         looked_s = -LOOK_FOR_RUN_S
         for now_s in polling_loop(Clock(), 0.2):
-            is_down = any(it.is_down for it in watchers)
+            is_down = any(watcher.is_down for watcher in watchers)
             if now_s - looked_s >= LOOK_FOR_RUN_S:
                 runs, looked_s = set(runs_on(pool, run.locked)), now_s
                 alive_s = now_s if run.name in runs else alive_s
                 heard_s = now_s if not is_down or _has_sentinel(pool) else heard_s
-            is_back = all(it.node.run_id != run_id for it, run_id in zip(watchers, before))
+            is_back = all(watcher.node.run_id != run_id for watcher, run_id in zip(watchers, before))
             has_ended = now_s - alive_s > FREE_AFTER_S
             is_done = not is_down and (bool(runs - {run.name}) or (has_ended and is_back))
             if is_done or not file.exists() or looked_s - heard_s > DESERTED_S or now_s - alive_s > run.timeout_s:
@@ -224,8 +230,8 @@ def _wait_while_needed(watchers: Sequence[Watcher], before: Sequence[str], file:
 
 
 def _has_sentinel(pool: ConnectionPool) -> bool:
-    answers = pool.gather(pool.options.sentinels, lambda it: pool.sentinel(it).query("INFO", "server"))
-    return not all(isinstance(it, ServerError) for it in answers.values())
+    answers = pool.gather(pool.options.sentinels, lambda sentinel: pool.sentinel(sentinel).query("INFO", "server"))
+    return not all(isinstance(answer, ServerError) for answer in answers.values())
 
 
 def _read(path: str, run_ids: Mapping[str, str]) -> dict[str, Return]:
@@ -238,6 +244,6 @@ def _read(path: str, run_ids: Mapping[str, str]) -> dict[str, Return]:
             if run_ids.items() <= {(node, run_id) for node, run_id, _found in rows}:
                 break
     seen = {(node, run_id) for node, run_id, _found in rows}
-    found = [(node, Return(it)) for node, _run_id, it in rows]
+    found = [(node, Return(how_returned)) for node, _run_id, how_returned in rows]
     found += [(node, Return.UNSEEN) for node, _run_id in run_ids.items() - seen]
-    return dict(sorted(found, key=lambda it: list(Return).index(it[1])))
+    return dict(sorted(found, key=lambda node_and_return: list(Return).index(node_and_return[1])))

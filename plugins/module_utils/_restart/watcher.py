@@ -145,8 +145,10 @@ class Watcher:
         info = parse_info(answers[0][-1])
         if not self.node.write_pause:
             # The node may have started with other values. Only the first attempt has read them without the fence.
-            read = [it for answer in answers for it in answer[-5:-3] if isinstance(it, list) and it]
-            self.node = replace(self.node, config=dict(sorted(read, key=lambda it: -int(it[1]))))
+            read = [reply for answer in answers for reply in answer[-5:-3] if isinstance(reply, list) and reply]
+            self.node = replace(
+                self.node, config=dict(sorted(read, key=lambda name_and_value: -int(name_and_value[1])))
+            )
         is_new, is_master = info["run_id"] != self.node.run_id, info["role"] == "master"
         self.node = replace(self.node, run_id=info["run_id"])
         if is_new and is_master:
@@ -173,15 +175,15 @@ class Watcher:
         tried_s, self.is_refused = 0.0, False
         with ThreadPoolExecutor(most) as threads:
             while not is_over():
-                attempts = [it for it in attempts if not it.done() or it.result()]
-                if any(it.done() and it.result() for it in attempts):
+                attempts = [attempt for attempt in attempts if not attempt.done() or attempt.result()]
+                if any(attempt.done() and attempt.result() for attempt in attempts):
                     break
                 interval_s = while_open_s if attempts else INTERVAL_S
                 if len(attempts) < most and (not self.is_refused or time.monotonic() - tried_s >= REFUSED_INTERVAL_S):
                     attempts.append(threads.submit(self._attempt))
                     tried_s = time.monotonic()
                 time.sleep(interval_s)
-        return [it.result() for it in attempts if it.result()]
+        return [attempt.result() for attempt in attempts if attempt.result()]
 
     def _attempt(self) -> list[Reply]:
         """Log in, raise the fence and ask, all in one write. Return no replies while the node is down or loading."""

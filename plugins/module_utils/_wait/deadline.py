@@ -71,10 +71,12 @@ class Deadline:
         if self._began_s is None:
             self._began_s = now_s
         anew = self._follow_attempts(now_s, result.get(ATTEMPTS, {}))
-        advice = [it for it in self._advice if self._is_due(it, "advice", now_s, ADVICE_INTERVAL_S)]
-        lines = [f"{self.waited_s(now_s):7.1f} s  {it}" for it in (*self._lines(now_s, result), *advice)]
+        advice = [line for line in self._advice if self._is_due(line, "advice", now_s, ADVICE_INTERVAL_S)]
+        lines = [f"{self.waited_s(now_s):7.1f} s  {line}" for line in (*self._lines(now_s, result), *advice)]
         # A running resync may be the one that succeeds. Only the next one shows that it was no progress.
-        others = [it.strip() for it in result["mark"].split("|") if self._repeating.isdisjoint(re.split("[ ,]", it))]
+        others = [
+            part.strip() for part in result["mark"].split("|") if self._repeating.isdisjoint(re.split("[ ,]", part))
+        ]
         is_overdue = self._still_s("others", others, now_s) >= self._stall_timeout_s
         is_in_vain = is_overdue and bool(anew & self._on_last_try)
         has_stalled = self._still_s("all", result["mark"], now_s) >= self._stall_timeout_s or is_in_vain
@@ -92,15 +94,17 @@ class Deadline:
 
     def _follow_attempts(self, now_s: float, samples: Mapping[str, Any]) -> set[str]:
         """Note the causes that waiting does not mend, and return the replicas whose resync has just started over."""
-        logins = {node: it for node, it in samples.items() if isinstance(it, str)}
+        logins = {node: sample for node, sample in samples.items() if isinstance(sample, str)}
         still_s = {node: self._still_s(node, node in logins, now_s) for node in samples}
         self.unlinked = [node for node in logins if still_s[node] >= UNLINKED_S]
         # Ansible replaces a number with a text if a password is among its digits.
-        resyncs = {node: it for node, it in samples.items() if set(map(type, it)) == {int}}
+        resyncs = {node: sample for node, sample in samples.items() if set(map(type, sample)) == {int}}
         anew = {node for node in resyncs.keys() & self._resyncs if _started_over(self._resyncs[node], resyncs[node])}
         self._resyncs.update(resyncs)
         self._repeating |= anew
-        self._advice = [f"{node} fails a test of its login ({it}). {LOGIN_REMEDY}" for node, it in logins.items() if it]
+        self._advice = [
+            f"{node} fails a test of its login ({error}). {LOGIN_REMEDY}" for node, error in logins.items() if error
+        ]
         self._advice += [f"{node} {REPEATED}" for node in samples if node in self._repeating]
         return anew
 

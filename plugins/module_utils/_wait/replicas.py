@@ -105,7 +105,7 @@ class Progress:
             "mark": "|".join(
                 [
                     str(self.master),
-                    *(f"{it.node.address} {it.node.progress}" for it in self.followers),
+                    *(f"{follower.node.address} {follower.node.progress}" for follower in self.followers),
                     *(f"{row['host']}:{row['port']} {row['detail']}" for row in self.sentinels),
                 ]
             ),
@@ -138,11 +138,11 @@ def replication_progress(snapshot: Snapshot, max_lag_bytes: int, excused: Collec
                 state = node_state(snapshot, node.address, max_lag_bytes)
                 followers.append(Follower(state, "" if state.in_sync else node_remedy(snapshot, state), is_excused))
     unsettled += [
-        Check("replica_in_sync", CRITICAL, f"replica {it.node.address} {it.node.cause}", it.remedy)
-        for it in followers
-        if not it.node.in_sync and not it.excused
+        Check("replica_in_sync", CRITICAL, f"replica {follower.node.address} {follower.node.cause}", follower.remedy)
+        for follower in followers
+        if not follower.node.in_sync and not follower.excused
     ]
-    awaited = [it.node.address for it in followers if not it.excused]
+    awaited = [follower.node.address for follower in followers if not follower.excused]
     return Progress(address, tuple(followers), sentinels, tuple(unsettled), attempts(snapshot, awaited))
 
 
@@ -155,7 +155,9 @@ def attempts(snapshot: Snapshot, awaited: Iterable[Address]) -> dict[str, Any]:
     master = snapshot.node(snapshot.master_address)
     if master is None or master.replication is None:
         return {}
-    served = {snapshot.identity(it.address) for it in master.replication.attached if it.state != "online"}
+    served = {
+        snapshot.identity(replica.address) for replica in master.replication.attached if replica.state != "online"
+    }
     found: dict[str, Any] = {}
     for address in awaited:
         node, state = snapshot.node(address), node_state(snapshot, address)
@@ -175,7 +177,9 @@ def unsettled_master(snapshot: Snapshot, excused: Collection[Address] = ()) -> l
     """
     state, named = deployment_state(snapshot), snapshot.master_address
     masters = [
-        it for it in state.masters if snapshot.same(it, named) or not any(snapshot.same(it, one) for one in excused)
+        master
+        for master in state.masters
+        if snapshot.same(master, named) or not any(snapshot.same(master, address) for address in excused)
     ]
     if len(masters) == 1 and snapshot.same(masters[0], named):
         return []

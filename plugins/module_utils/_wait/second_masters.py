@@ -51,13 +51,13 @@ class Return(TextEnum):
 
 def data_commands(commands: Iterable[str]) -> list[str]:
     """Return those ``commands`` that may read or write keys."""
-    return sorted(it for it in commands if not _HOUSEKEEPING.fullmatch(it))
+    return sorted(command for command in commands if not _HOUSEKEEPING.fullmatch(command))
 
 
 def commands_between(before: Mapping[str, str], now: Mapping[str, str]) -> set[str]:
     """Return the commands that a node has run between two readings of its ``INFO all``."""
     calls = {key: value.partition(",")[0] for key, value in now.items() if key.startswith("cmdstat_")}
-    grown = (key for key, it in calls.items() if it != before.get(key, "calls=0").partition(",")[0])
+    grown = (key for key, count in calls.items() if count != before.get(key, "calls=0").partition(",")[0])
     return {key.removeprefix("cmdstat_").lower() for key in grown}
 
 

@@ -106,7 +106,8 @@ def missing(snapshot: Snapshot, expected: Expected, max_lag_bytes: int) -> list[
     """
     name = snapshot.master_name
     rows = [
-        Missing(name, "", it.detail, it.remedy) for it in unsettled_master(snapshot, _unexpected(snapshot, expected))
+        Missing(name, "", check.detail, check.remedy)
+        for check in unsettled_master(snapshot, _unexpected(snapshot, expected))
     ]
     for address in expected.nodes:
         rows += _node_problems(snapshot, address, max_lag_bytes)
@@ -181,7 +182,14 @@ def _is_current(snapshot: Snapshot, entry: PeerEntry) -> bool:
 
     Redis 6.0 does not tell its id, so there the entry must have had a hello since that Sentinel started.
     """
-    view = next((it for it in snapshot.sentinels if it.reachable and snapshot.same(it.address, entry.address)), None)
+    view = next(
+        (
+            sentinel
+            for sentinel in snapshot.sentinels
+            if sentinel.reachable and snapshot.same(sentinel.address, entry.address)
+        ),
+        None,
+    )
     if view is not None and view.run_id:
         return entry.run_id == view.run_id
     return view is None or view.uptime_s is None or entry.last_hello_ms <= 1000 * view.uptime_s
@@ -196,15 +204,15 @@ def lasting_disagreement(snapshot: Snapshot) -> dict[str, Any]:
     entries = [view.master for view in views if view.master]
     if (
         len(masters) != 1
-        or len({it.config_epoch for it in entries}) != 1
-        or any(it.failover_in_progress for it in entries)
+        or len({entry.config_epoch for entry in entries}) != 1
+        or any(entry.failover_in_progress for entry in entries)
     ):
         return {}
     replicas = [node.address for node in snapshot.nodes if node.role and not node.is_master]
     wrong = [view for view in views if view.current and _among(snapshot, view.current, replicas)]
     if len(wrong) in (0, len(views)):
         return {}
-    told = (f"Sentinel {it.address} reports {it.current}, from its file {it.config_file}" for it in wrong)
+    told = (f"Sentinel {view.address} reports {view.current}, from its file {view.config_file}" for view in wrong)
     remedy = (
         "If a start script or a template puts that address there, change it to keep the file. Then, for each such Sentinel, "
         f"{how_to_repoint(snapshot.master_name, snapshot.for_other_hosts(masters[0]))}."
@@ -271,7 +279,7 @@ def progress_token(snapshots: Mapping[str, Snapshot], rows: Sequence[Missing]) -
 def run_ids(snapshots: Mapping[str, Snapshot], rows: Sequence[Missing]) -> dict[str, Any]:
     """Return the key ``RUN_IDS`` of a poll, if it awaits a node."""
     awaited = {row.server for row in rows}
-    found = {str(it.address): it.run_id for snapshot in snapshots.values() for it in snapshot.nodes}
+    found = {str(node.address): node.run_id for snapshot in snapshots.values() for node in snapshot.nodes}
     return {RUN_IDS: {node: found[node] for node in awaited & set(found)}} if awaited & set(found) else {}
 
 
@@ -340,7 +348,7 @@ def causes_first(rows: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
     for row in rows:
         ranked.append(((bool(row["server"]), not row.get("silent")), named[row["server"] or ""], row))
         named[row["server"] or ""] += bool(row["server"])
-    return [row for _late, _times, row in sorted(ranked, key=lambda it: it[:2])]
+    return [row for _late, _times, row in sorted(ranked, key=lambda ranked_row: ranked_row[:2])]
 
 
 def gave_up(verdict: str, result: Mapping[str, Any], waited_s: float) -> dict[str, Any]:

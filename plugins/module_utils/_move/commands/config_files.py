@@ -139,11 +139,11 @@ def _not_confirmed(error: LinkError) -> str:
 
 def _unsaved(run: Run, addresses: Iterable[Address]) -> list[Address]:
     done = run.record.saved | set(run.record.unwritable)
-    unsaved = [it for it in addresses if not any(run.snapshot.same(it, other) for other in done)]
-    return [it for it in unsaved if may(run.snapshot.node(it), ("CONFIG REWRITE",))]
+    unsaved = [address for address in addresses if not any(run.snapshot.same(address, other) for other in done)]
+    return [address for address in unsaved if may(run.snapshot.node(address), ("CONFIG REWRITE",))]
 
 
 def _note_missing_file(run: Run, address: Address) -> None:
     """Tell the user that ``address`` has no configuration file. Nodes known to have none share a single note."""
     known = nodes_without_file(run.snapshot)
-    run.note(no_config_file(known if any(run.snapshot.same(address, it) for it in known) else [address]))
+    run.note(no_config_file(known if any(run.snapshot.same(address, node) for node in known) else [address]))

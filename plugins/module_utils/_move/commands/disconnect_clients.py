@@ -184,7 +184,9 @@ def _watch_for_reconnects(run: Run, client: Client, rows: Sequence[ClientRow], w
 
 def _publishers(run: Run, old_master: Address, rows: Sequence[ClientRow], counters: Refusals) -> Publishers | None:
     """Return the watch for the old master's publishers, or ``None`` if there is no sign of any."""
-    seen = max(sum(row.idle_s <= RARE_PUBLISHER_S for row in senders(it, PUBLISHING)) for it in (rows, run.clients))
+    seen = max(
+        sum(row.idle_s <= RARE_PUBLISHER_S for row in senders(listing, PUBLISHING)) for listing in (rows, run.clients)
+    )
     may_be_hidden = active_clients([*rows, *run.clients]) and may_hide_publishers(run.snapshot, old_master, counters)
     master = run.record.new_master
     return Publishers(master, len(run.snapshot.sentinels), seen) if master and (seen or may_be_hidden) else None
@@ -248,7 +250,7 @@ def record_client_arrivals(run: Run, old_master: Address, master: Address) -> No
 
 
 def _show_libraries_alike(run: Run, *masters: Address | None) -> bool:
-    return len({it.shows_libraries for it in map(run.snapshot.node, masters) if it}) == 1
+    return len({node.shows_libraries for node in map(run.snapshot.node, masters) if node}) == 1
 
 
 def _wait_until_safe_to_close(run: Run, client: Client) -> list[ClientRow]:

@@ -70,7 +70,7 @@ def _hello(run: Run, sentinel: Address, publish: tuple[object, ...], timeout_s: 
     The reply to PUBLISH says only that the message was read.
     """
     commands = [publish, *poll_commands(run)]
-    return Message(run.pool.sentinel(sentinel), commands, lambda it: parse_poll(it[1:]), timeout_s, once=True)
+    return Message(run.pool.sentinel(sentinel), commands, lambda replies: parse_poll(replies[1:]), timeout_s, once=True)
 
 
 def other_sentinels(routes: Routes, leader: Address) -> Routes:

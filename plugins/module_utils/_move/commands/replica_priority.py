@@ -126,7 +126,7 @@ class PriorityOverrides:
     def leave(self) -> None:
         """Tell the user that the ``replica-priority`` changes stay in place until the next run restores them."""
         if self._raised:
-            raised = ", ".join(f"{it.address} (normally {it.priority})" for it in self._raised)
+            raised = ", ".join(f"{override.address} (normally {override.priority})" for override in self._raised)
             self._run.note(
                 f"this run has not restored replica-priority on {raised}, because Sentinel may still choose a replica,"
                 f" and should prefer {self._run.record.new_master}; the next run restores the setting"

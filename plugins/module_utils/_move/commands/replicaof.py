@@ -108,7 +108,7 @@ def _demote_stray(run: Run, address: Address, master: Address) -> None:
         own = before
     written_bytes = own.offset - own.second_offset + 1
     # The set is copied, because other threads may add to it meanwhile.
-    run.record.master_checked([it for it in run.record.seen_masters.copy() if run.same_now(it, address)])
+    run.record.master_checked([seen for seen in run.record.seen_masters.copy() if run.same_now(seen, address)])
     run.timeline.add(
         EntryKind.STRAY_DEMOTED,
         address,
@@ -136,22 +136,24 @@ def unsafe_to_repoint(
     reported as master by a Sentinel. ``REPLICAOF`` would overwrite its data.
     """
     found = {
-        address: _why_not_ours(run, plan, master, address, it)
-        for address, it in known.items()
-        if _has_changed(run, address, it)
+        address: _why_not_ours(run, plan, master, address, state)
+        for address, state in known.items()
+        if _has_changed(run, address, state)
     }
-    run.record.strangers_seen(it for it, why in found.items() if why and not is_reachable(run.snapshot, it))
+    run.record.strangers_seen(
+        address for address, why in found.items() if why and not is_reachable(run.snapshot, address)
+    )
     old = known.get(plan.old_master)
     if old is not None and old.is_master and run.record.demoted_first:
         # It was ours a moment ago. After a restart without its data it has another replid.
         found[plan.old_master] = _why_it_may_have_the_last_copy(run, plan, master)
-    if any(it.is_master for it in known.values()):
+    if any(state.is_master for state in known.values()):
         named = [reply.reported for reply in poll_sentinels(run).replies.values()]
         found.update(
             {
                 address: f"a Sentinel now reports {address} as the master"
                 for address in known
-                if any(run.same_now(address, it) for it in named)
+                if any(run.same_now(address, reported) for reported in named)
             }
         )
     return {address: text for address, text in found.items() if text}

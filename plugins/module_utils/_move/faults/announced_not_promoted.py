@@ -176,7 +176,7 @@ def _as_planned(run: Run, plan: Plan, ordered: Address | None) -> Address:
 
     A node may be known by both host name and IP address, so the form that ``plan`` uses is preferred.
     """
-    known = (it for it in (plan.replica_to_promote, *plan.others) if run.same_now(it, ordered))
+    known = (replica for replica in (plan.replica_to_promote, *plan.others) if run.same_now(replica, ordered))
     return next(known, ordered or plan.replica_to_promote)
 
 
@@ -197,8 +197,12 @@ def _later_master(run: Run, plan: Plan, poll: SentinelPoll, epoch: int) -> Addre
     Raises:
         UnknownOutcomeError: That failover has led back to the old master.
     """
-    others = [(it.entry.config_epoch, it.reported) for it in poll.replies.values() if it.entry.config_epoch > epoch]
-    _epoch, named = max(others, key=lambda it: it[0], default=(0, None))
+    others = [
+        (reply.entry.config_epoch, reply.reported)
+        for reply in poll.replies.values()
+        if reply.entry.config_epoch > epoch
+    ]
+    _epoch, named = max(others, key=lambda epoch_and_master: epoch_and_master[0], default=(0, None))
     if run.same_now(named, plan.old_master):
         raise failure(
             "promotion_in_doubt",
@@ -219,9 +223,13 @@ def _find_or_promote_master(run: Run, plan: Plan, demotion: Demotion, attempts: 
     node = attempts.node
     nodes = tuple(dict.fromkeys((node, plan.replica_to_promote, *plan.others, plan.old_master)))
     answers = {
-        it: reply for it, reply in replications(run, nodes, FAST_ANSWER_S).items() if isinstance(reply, Replication)
+        address: reply
+        for address, reply in replications(run, nodes, FAST_ANSWER_S).items()
+        if isinstance(reply, Replication)
     }
-    masters = [it for it, reply in answers.items() if reply.is_master and _is_ours(run, demotion, it, reply)]
+    masters = [
+        address for address, reply in answers.items() if reply.is_master and _is_ours(run, demotion, address, reply)
+    ]
     if masters[:1] == [plan.old_master]:
         raise failure(
             "promotion_in_doubt",
@@ -270,7 +278,9 @@ def _announce_to_all(
     if master == plan.replica_to_promote:
         named = [address for address, reply in poll.replies.items() if run.same_now(reply.reported, master)]
         routes = {
-            it: route for it, route in routes_to(run.snapshot, master).items() if it in poll.replies and it not in named
+            sentinel: route
+            for sentinel, route in routes_to(run.snapshot, master).items()
+            if sentinel in poll.replies and sentinel not in named
         }
         return epoch, (*named, *publish_hello(run, routes, epoch, master))
     epoch, accepted = announce_anew(run, master, epoch)
@@ -298,7 +308,9 @@ def withdraw_demoted(run: Run, plan: Plan, winner: Address) -> None:
     A leader that saw the restarted replica as a master completes its failover, and does not notice the demotion.
     """
     poll = poll_sentinels(run)
-    epoch = max((it.entry.config_epoch for it in poll.replies.values() if run.same_now(it.reported, winner)), default=0)
+    epoch = max(
+        (reply.entry.config_epoch for reply in poll.replies.values() if run.same_now(reply.reported, winner)), default=0
+    )
     if poll.in_progress():
         # A hello that names the old master would not end the failover, and the leader would use its epoch for winner.
         epoch, _accepted = announce_anew(run, winner, epoch)

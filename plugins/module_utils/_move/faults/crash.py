@@ -60,7 +60,11 @@ def message_to_nodes(
     if checks.must_stop_leader:
         return {old: Message(run.pool.node(old), [order_to_follow_itself(run, old)], str, FAST_ANSWER_S, once=True)}
     question = Message(
-        run.pool.node(replica), [("INFO", "server")], lambda it: parse_info(it[0]).get("run_id"), FAST_ANSWER_S, once
+        run.pool.node(replica),
+        [("INFO", "server")],
+        lambda replies: parse_info(replies[0]).get("run_id"),
+        FAST_ANSWER_S,
+        once,
     )
     return {replica: question}
 
@@ -242,7 +246,9 @@ def demote_if_restarted(run: Run, replica: Address, master: Address) -> None:
 
 def stays_demoted(run: Run, replica: Address) -> bool:
     """Return whether this run has demoted ``replica`` after a restart, and does not see it as a master again."""
-    return any(run.same_now(replica, it) for it in run.demoted_after_restart) and role(run, replica) != "master"
+    return (
+        any(run.same_now(replica, demoted) for demoted in run.demoted_after_restart) and role(run, replica) != "master"
+    )
 
 
 def has_restarted_as_master(run: Run, plan: Plan) -> bool:
@@ -272,7 +278,7 @@ def has_certainly_crashed(run: Run, plan: Plan) -> bool:
         if not refuses_connection(run.pool.node(candidate)):
             break
         shown = replicas_shown(run, run.sentinels)
-        down = [any(it.down and run.same_now(it.address, candidate) for it in rows) for rows in shown.values()]
+        down = [any(row.down and run.same_now(row.address, candidate) for row in rows) for rows in shown.values()]
         one_is_silent = len(down) < len(run.sentinels)
         if all(down) and not one_is_silent:
             return True

@@ -87,7 +87,7 @@ def epoch_of_move(run: Run, poll: SentinelPoll, master: Address, epoch: int) -> 
     ``master``.
     """
     before = [view.master.config_epoch for view in run.snapshot.monitoring_sentinels if view.master]
-    ours = [it.config_epoch for it in _entries_at_rest(poll) if run.same_now(it.address, master)]
+    ours = [entry.config_epoch for entry in _entries_at_rest(poll) if run.same_now(entry.address, master)]
     return max(epoch, *before, *ours, 0)
 
 
@@ -105,9 +105,9 @@ def later_failover(run: Run, poll: SentinelPoll, master: Address, epoch: int) ->
     A Sentinel that has not heard of our switchover also reports another master, but its epoch is older.
     """
     later = [
-        (it.config_epoch, it.address)
-        for it in _entries_at_rest(poll)
-        if not run.same_now(it.address, master) and it.config_epoch > epoch
+        (entry.config_epoch, entry.address)
+        for entry in _entries_at_rest(poll)
+        if not run.same_now(entry.address, master) and entry.config_epoch > epoch
     ]
     if not later:
         return None
@@ -120,10 +120,14 @@ def moved_on_since(run: Run, master: Address) -> FailoverError | None:
 
     If so, handle it and return the error to raise. Otherwise return ``None``.
     """
-    reply = poll_sentinels(run).replies.values()
+    replies = poll_sentinels(run).replies.values()
     before = [view.master.config_epoch for view in run.snapshot.monitoring_sentinels if view.master]
-    ours = max([*before, *(it.entry.config_epoch for it in reply if run.same_now(it.reported, master))])
-    later = [(it.entry.config_epoch, it.reported) for it in reply if it.reported and it.entry.config_epoch > ours]
+    ours = max([*before, *(reply.entry.config_epoch for reply in replies if run.same_now(reply.reported, master))])
+    later = [
+        (reply.entry.config_epoch, reply.reported)
+        for reply in replies
+        if reply.reported and reply.entry.config_epoch > ours
+    ]
     if not later:
         return None
     epoch, now_master = max(later, key=lambda found: found[0])

@@ -89,6 +89,6 @@ def _no_node_is_master(run: Run, named: Address) -> bool:
     if followed is None:
         return False
     roles = roles_of_all(run, named, [followed])
-    silent = [address for address, it in roles.items() if it is None]
+    silent = [address for address, node_role in roles.items() if node_role is None]
     may_be_one = any(is_reachable(run.snapshot, address) or run.same_now(address, followed) for address in silent)
     return "master" not in roles.values() and not may_be_one

@@ -73,7 +73,7 @@ def _promoted_ones(run: Run, plan: Plan, may_be_silent: bool, dead: bool) -> lis
     roles = replica_roles(run, plan)
     if dead:
         del roles[plan.replica_to_promote]
-    found = [f"{address} is a master" for address, it in roles.items() if it == "master"]
+    found = [f"{address} is a master" for address, node_role in roles.items() if node_role == "master"]
     if may_be_silent and not dead and roles[plan.replica_to_promote] is None:
         found.append(f"{plan.replica_to_promote} cannot be queried, and may have become a master")
     return found

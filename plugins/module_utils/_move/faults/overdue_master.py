@@ -24,9 +24,9 @@ from ..values import SentinelPoll
 
 def is_overdue(run: Run, poll: SentinelPoll) -> bool:
     """Return whether a quorum may call the master down before it sees a promotion now. Silent Sentinels may agree."""
-    entries, age_ms = [it.entry for it in poll.replies.values()], 1000 * (run.clock.now_s() - poll.sent_at_s)
-    calm = sum(not it.may_soon_be_down(age_ms) for it in entries)
-    return any(it.may_soon_be_down(age_ms) and 1 + it.known_peers - calm >= it.quorum for it in entries)
+    entries, age_ms = [reply.entry for reply in poll.replies.values()], 1000 * (run.clock.now_s() - poll.sent_at_s)
+    calm = sum(not entry.may_soon_be_down(age_ms) for entry in entries)
+    return any(entry.may_soon_be_down(age_ms) and 1 + entry.known_peers - calm >= entry.quorum for entry in entries)
 
 
 def reset_role_timers(run: Run, master: Address, poll: SentinelPoll) -> int:
@@ -41,8 +41,15 @@ def reset_role_timers(run: Run, master: Address, poll: SentinelPoll) -> int:
     epoch = max(reply.entry.config_epoch for reply in poll.replies.values())
     doubting = [sentinel for sentinel, reply in poll.replies.items() if reply.entry.role_reported == "slave"]
     roles = roles_of_all(run, master, [run.record.old_master or master])
-    harmless = [node for wanted in ("replica", None) for node, it in roles.items() if it == wanted and node != master]
-    listed = (it for it in harmless if any(isinstance(way, Route) for way in routes_to(run.snapshot, it).values()))
+    harmless = [
+        node
+        for wanted in ("replica", None)
+        for node, node_role in roles.items()
+        if node_role == wanted and node != master
+    ]
+    listed = (
+        node for node in harmless if any(isinstance(way, Route) for way in routes_to(run.snapshot, node).values())
+    )
     if (detour := next(listed, None)) is not None and announce_anew(run, detour, epoch)[1]:
         run.note(detour_warning(doubting, master, detour))
         if late := wait_for_scripts(run.pool, run.clock, scripted_sentinels(run.snapshot)):
@@ -51,7 +58,9 @@ def reset_role_timers(run: Run, master: Address, poll: SentinelPoll) -> int:
         if not accepted:
             raise failure("promotion_in_doubt", f"no Sentinel confirmed the repeated announcement of {master}")
         # A leader accepts a hello even after it has ordered a promotion.
-        if promoted := [node for node, it in roles_of_all(run, master).items() if it == "master" and node in harmless]:
+        if promoted := [
+            node for node, node_role in roles_of_all(run, master).items() if node_role == "master" and node in harmless
+        ]:
             raise failure("promotion_in_doubt", f"{promoted[0]} has become a master meanwhile")
     poll = poll_sentinels(run)
     if is_overdue(run, poll) and not poll.in_progress():

@@ -29,7 +29,7 @@ def fence_if_restarted(run: Run, replica: Address) -> bool:
 
     Return whether this call is the first to see the restart.
     """
-    if any(run.same_now(replica, it) for it in run.restart_fences) or not has_restarted(run, replica):
+    if any(run.same_now(replica, fenced) for fenced in run.restart_fences) or not has_restarted(run, replica):
         return False
     client = run.pool.node(replica)
     run.restart_fences[replica] = ()

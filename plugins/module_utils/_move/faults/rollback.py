@@ -138,7 +138,11 @@ def _poll_without_failover(run: Run, plan: Plan, at_risk: Position | None) -> Se
         other = successor(run, plan.old_master, poll)
         chosen = (other,) if other is not None else (plan.replica_to_promote, *plan.other_candidates)
         answers = replications(run, chosen, FAST_ANSWER_S)
-        lacking = [str(node) for node, it in answers.items() if not (isinstance(it, Replication) and it.holds(at_risk))]
+        lacking = [
+            str(node)
+            for node, answer in answers.items()
+            if not (isinstance(answer, Replication) and answer.holds(at_risk))
+        ]
         if lacking:
             message = run.record.may_have_lost(f"{message}, and its last writes may be missing on {', '.join(lacking)}")
     raise failure("promotion_in_doubt", message)

@@ -37,7 +37,7 @@ def notice_second_master(run: Run, master: Address, poll: SentinelPoll) -> None:
         events = run.timeline.events(since_s, channel, run.request.master_name)
         never_promoted = run.announced_not_promoted if channel == "+switch-master" else None
         named += [event.instance for _sentinel, event in events if not run.same_now(event.instance, never_promoted)]
-    others = [it for it in named if is_third_master(run, it, master)]
+    others = [node for node in named if is_third_master(run, node, master)]
     # Sentinel does this only to a node that was a second master. That may be the old master, too.
     converted = run.timeline.events(since_s, "+convert-to-slave", run.request.master_name)
     others += [event.instance for _sentinel, event in converted]

@@ -82,7 +82,7 @@ def find_split(run: Run, poll: SentinelPoll, master: Address, epoch: int) -> Spl
         if reply.reported is not None and reply.entry.config_epoch == epoch
     }
     others = {sentinel: named for sentinel, named in of_epoch.items() if is_third_master(run, named, master)}
-    named = any(run.same_now(it, master) for it in of_epoch.values())
+    named = any(run.same_now(reported, master) for reported in of_epoch.values())
     return SplitBrain(master, epoch, others) if named and others else None
 
 
@@ -144,8 +144,10 @@ def _node_to_keep(run: Run, split: SplitBrain) -> tuple[Address | None, str]:
     if role(run, split.master) == "master":
         return split.master, ""
     roles = roles_of_all(run, split.master, list(split.others.values()))
-    silent = [address for address, it in roles.items() if it is None and _is_reported(run, split, address)]
-    masters = [address for address, it in roles.items() if it == "master"]
+    silent = [
+        address for address, node_role in roles.items() if node_role is None and _is_reported(run, split, address)
+    ]
+    masters = [address for address, node_role in roles.items() if node_role == "master"]
     if silent:
         return None, f"{silent[0]} did not report its role"
     if not masters:
@@ -166,7 +168,10 @@ def _why_unsafe_to_resolve(split: SplitBrain, poll: SentinelPoll) -> str:
     has already promoted its replica is no obstacle, because announcing a master with a higher epoch ends it.
     """
     words = [f"Sentinel {sentinel} does not answer" for sentinel in poll.unreachable]
-    words += [f"Sentinel {it} leads a failover ({poll.replies[it].entry.failover_state})" for it in poll.undecided()]
+    words += [
+        f"Sentinel {leader} leads a failover ({poll.replies[leader].entry.failover_state})"
+        for leader in poll.undecided()
+    ]
     for sentinel, reply in poll.replies.items():
         if reply.entry.config_epoch > split.epoch:
             words.append(f"Sentinel {sentinel} already has the newer epoch {reply.entry.config_epoch}")

@@ -60,7 +60,7 @@ def announce_for_leader(run: Run, plan: Plan, led: LedFailover) -> None:
     leader has chosen or may still choose another replica, or if another Sentinel is unreachable or shows a competing
     failover.
     """
-    masters = [address for address, it in replica_roles(run, plan).items() if it == "master"]
+    masters = [address for address, node_role in replica_roles(run, plan).items() if node_role == "master"]
     epoch = epoch_of(run.timeline.events_of(led.leader, led.sent_at_s), run.request.master_name)
     chosen = chosen_replica(run, led)
     # A leader says which replica it has chosen, one tick before it orders its promotion.

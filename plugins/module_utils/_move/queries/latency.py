@@ -48,7 +48,7 @@ def measure_round_trips(run: Run, plan: Plan) -> RoundTrips:
         lambda: _ask_briefly(run, plan.old_master),
         lambda: _ask_briefly(run, plan.replica_to_promote),
         lambda: poll_sentinels(run),
-        lambda: run.pool.gather(plan.other_candidates, lambda it: _ask_briefly(run, it)),
+        lambda: run.pool.gather(plan.other_candidates, lambda candidate: _ask_briefly(run, candidate)),
     )
     tries = []
     for attempt in range(1, MEASUREMENTS + 1):
@@ -148,7 +148,9 @@ def refuse_if_too_far(run: Run, plan: Plan, planned_in_s: float) -> None:
         needed_s = 2 * master_s + replicas_s + sentinels_s
         if needed_s < has_s:
             return
-    replicas, sentinels = (f"{1000 * it:.0f} ms" if it else "not measured" for it in (replicas_s, sentinels_s))
+    replicas, sentinels = (
+        f"{1000 * trip_s:.0f} ms" if trip_s else "not measured" for trip_s in (replicas_s, sentinels_s)
+    )
     raise failure(
         "too_far",
         f"this host needs {1000 * needed_s:.0f} ms from pausing writes to the demotion,"
@@ -177,4 +179,4 @@ def _nodes_trip_s(run: Run, nodes: Sequence[Address], timeout_s: float) -> float
     """Measure the time to query these nodes in parallel. Return ``None`` if any query fails."""
     began_s = run.clock.now_s()
     answers = replications(run, nodes, timeout_s).values()
-    return run.clock.now_s() - began_s if all(isinstance(it, Replication) for it in answers) else None
+    return run.clock.now_s() - began_s if all(isinstance(answer, Replication) for answer in answers) else None

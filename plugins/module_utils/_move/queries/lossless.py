@@ -105,4 +105,11 @@ def _restarted_source(run: Run, master: Address, demotion: Demotion) -> Address 
     reply = replications(run, (master,), FAST_ANSWER_S)[master]
     if isinstance(reply, Replication) and reply.continues(demotion.final):
         return None
-    return next((it for it in demotion.caught_up if not run.same_now(it, master) and has_restarted(run, it)), None)
+    return next(
+        (
+            replica
+            for replica in demotion.caught_up
+            if not run.same_now(replica, master) and has_restarted(run, replica)
+        ),
+        None,
+    )

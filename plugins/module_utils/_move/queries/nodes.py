@@ -62,9 +62,9 @@ def replications(run: Run, addresses: Sequence[Address], timeout_s: float) -> di
         return parse_replication(parse_info(replies[0]))
 
     question: list[tuple[object, ...]] = [("INFO", "replication")]
-    answers = run.pool.exchange({it: Message(run.pool.node(it), question, parse, timeout_s) for it in addresses})
-    for address, it in answers.items():
-        run.record.role_seen(address, isinstance(it, Replication) and it.is_master)
+    answers = run.pool.exchange({node: Message(run.pool.node(node), question, parse, timeout_s) for node in addresses})
+    for address, answer in answers.items():
+        run.record.role_seen(address, isinstance(answer, Replication) and answer.is_master)
     return answers
 
 
@@ -100,10 +100,10 @@ def wait_applied(
         cut_short = left_s < FAST_ANSWER_S
         behind = {
             address: behind[address]
-            if cut_short and isinstance(it, LinkError) and behind[address] != NOT_ASKED
+            if cut_short and isinstance(answer, LinkError) and behind[address] != NOT_ASKED
             else text
-            for address, it in answers.items()
-            if (text := why_behind(it, wanted))
+            for address, answer in answers.items()
+            if (text := why_behind(answer, wanted))
         }
         if not behind:
             break
@@ -149,11 +149,11 @@ def roles_of_all(run: Run, master: Address, others: Sequence[Address] = ()) -> d
         if not any(run.same_now(address, node) for node in nodes):
             nodes.append(address)
     roles = run.pool.gather(nodes, lambda address: role(run, address))
-    return {address: it if isinstance(it, str) else None for address, it in roles.items()}
+    return {address: answer if isinstance(answer, str) else None for address, answer in roles.items()}
 
 
 def replica_roles(run: Run, plan: Plan) -> dict[Address, str | None]:
     """Query the current role of every node in the plan but the old master. An unreachable node maps to ``None``."""
     others = [address for address in plan.others if not run.same_now(address, plan.old_master)]
     roles = run.pool.gather([plan.replica_to_promote, *others], lambda address: role(run, address))
-    return {address: it if isinstance(it, str) else None for address, it in roles.items()}
+    return {address: answer if isinstance(answer, str) else None for address, answer in roles.items()}

@@ -65,7 +65,7 @@ def require_no_own_writes(
     if old_master.offset <= demotion.final.offset:
         return
     answers = replications(run, demotion.caught_up, FAST_ANSWER_S).values()
-    of_masters = [it.replid for it in answers if isinstance(it, Replication) and it.is_master]
+    of_masters = [answer.replid for answer in answers if isinstance(answer, Replication) and answer.is_master]
     only_followed = old_master.replid in of_masters and old_master.continues(demotion.final)
     if not (only_followed and concurrent_failovers(run, poll, plan.old_master)):
         why = "it may have been a master again, or another node may have been promoted"

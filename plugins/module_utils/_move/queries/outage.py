@@ -64,7 +64,7 @@ def notice_stuck_leader(run: Run, poll: SentinelPoll | None = None) -> bool:
 
     If ``poll`` is ``None``, use the snapshot from the start of the run.
     """
-    replies = {address: (it.entry, it.reported) for address, it in poll.replies.items()} if poll else None
+    replies = {address: (reply.entry, reply.reported) for address, reply in poll.replies.items()} if poll else None
     check = stuck_leader_in(run.snapshot) if replies is None else stuck_leader(run.snapshot, replies)
     run.record.leader_stuck(Outage(check.detail, check.remedy) if check else None)
     return check is not None

@@ -112,7 +112,10 @@ def poll_sentinels(run: Run, tilt: bool = False, of: Iterable[Address] | None = 
 def poll_messages(run: Run, sentinels: Iterable[Address], tilt: bool = False) -> dict[Address, Message[SentinelReply]]:
     """Build, without sending it, each Sentinel's query for the master's state. ``tilt`` adds a query for TILT mode."""
     questions = poll_commands(run) + ([("INFO", "sentinel")] if tilt else [])
-    return {it: Message(run.pool.sentinel(it), questions, parse_poll, SENTINEL_ANSWER_S) for it in sentinels}
+    return {
+        sentinel: Message(run.pool.sentinel(sentinel), questions, parse_poll, SENTINEL_ANSWER_S)
+        for sentinel in sentinels
+    }
 
 
 def poll_and_query(
@@ -125,7 +128,7 @@ def poll_and_query(
     sent_at_s = run.clock.now_s()
     messages: dict[Address, Message[Any]] = {**to_sentinels, **to_nodes}
     answers = run.pool.exchange(messages)
-    replies = {address: it for address in to_sentinels if isinstance(it := answers[address], SentinelReply)}
+    replies = {address: reply for address in to_sentinels if isinstance(reply := answers[address], SentinelReply)}
     silent = {address: answers[address].message for address in to_sentinels if address not in replies}
     return SentinelPoll(sent_at_s, replies, silent), {address: answers[address] for address in to_nodes}
 

@@ -48,7 +48,9 @@ def wait_for_answers(run: Run, master: Address, meanwhile: Callable[[], None]) -
         waiting = {
             at: entry for at, entry in entries.items() if run.same_now(entry.address, master) and not entry.has_answered
         }
-        has_moved_on |= any(it.failover_in_progress or not run.same_now(it.address, master) for it in entries.values())
+        has_moved_on |= any(
+            entry.failover_in_progress or not run.same_now(entry.address, master) for entry in entries.values()
+        )
         if not waiting:
             return has_moved_on
         sentinels = list(waiting)

@@ -90,7 +90,9 @@ class NodeStates:
 def poll_nodes(run: Run, master: Address, waiting: NodeStates) -> None:
     """Query the new master and its intended replicas, and update their replication states in ``waiting``."""
     answers = run.pool.gather(waiting.asked, lambda address: replication(run, address, timeout_s=1.0))
-    waiting.masters = {address for address, it in answers.items() if isinstance(it, Replication) and it.is_master}
+    waiting.masters = {
+        address for address, reply in answers.items() if isinstance(reply, Replication) and reply.is_master
+    }
     new = answers.pop(master, None)
     _notice_new_master(run, master, waiting, new)
     of_master = waiting.of_master = new if isinstance(new, Replication) else None
@@ -110,8 +112,8 @@ def poll_nodes(run: Run, master: Address, waiting: NodeStates) -> None:
         elif not run.same_now(answer.master, master):
             waiting.behind.add(address)
     tries = any(
-        isinstance(it, Replication) and not it.sync_in_progress and run.same_now(it.master, master)
-        for it in answers.values()
+        isinstance(reply, Replication) and not reply.sync_in_progress and run.same_now(reply.master, master)
+        for reply in answers.values()
     )
     _notice_lockout(run, waiting, tries and of_master is not None and not of_master.attached)
 
@@ -242,7 +244,7 @@ def was_down(run: Run, address: Address) -> bool:
 
 def _full_resync_advice(run: Run, master: Address, waiting: NodeStates) -> str:
     new_master, replicas = run.snapshot.node(master), filter(None, map(run.snapshot.node, waiting.wanted))
-    if new_master and (unable := [str(it.address) for it in replicas if cannot_load(it, new_master)]):
+    if new_master and (unable := [str(replica.address) for replica in replicas if cannot_load(replica, new_master)]):
         return f"{', '.join(unable)} cannot read the new master's data. Run {new_master.program} there"
     return full_resync_advice(waiting.of_master)
 

@@ -106,7 +106,7 @@ def _is_waiting_pointless(run: Run, promotion: Promotion, dissents: Mapping[Addr
     split = find_split(run, poll, promotion.master, _epoch_of(run, promotion, poll))
     apart = split.others if split else {}
     answers = {address: poll.replies[address] for address in naming if address in poll.replies}
-    return all(address in apart or stays(run, it.entry, promotion.epoch) for address, it in answers.items())
+    return all(address in apart or stays(run, reply.entry, promotion.epoch) for address, reply in answers.items())
 
 
 def _has_moved_on(run: Run, promotion: Promotion, poll: SentinelPoll) -> bool:
@@ -120,7 +120,9 @@ def _has_moved_on(run: Run, promotion: Promotion, poll: SentinelPoll) -> bool:
 
 def _epoch_of(run: Run, promotion: Promotion, poll: SentinelPoll) -> int:
     """Return the epoch of the Sentinels that report the new master."""
-    ours = [it.entry.config_epoch for it in poll.replies.values() if run.same_now(it.reported, promotion.master)]
+    ours = [
+        reply.entry.config_epoch for reply in poll.replies.values() if run.same_now(reply.reported, promotion.master)
+    ]
     return max(ours, default=promotion.epoch or 0)
 
 
@@ -158,11 +160,11 @@ def _resolve_split_brain(run: Run, promotion: Promotion, dissents: Mapping[Addre
 def _raise_if_moved_on(
     run: Run, master: Address, epoch: int, poll: SentinelPoll, dissents: Mapping[Address, Dissent]
 ) -> None:
-    for address, it in poll.replies.items():
+    for address, reply in poll.replies.items():
         # While a Sentinel leads a failover, its row shows the old address together with the new epoch.
-        later = address in dissents and it.entry.config_epoch > epoch and not it.entry.failover_in_progress
-        if later and it.reported is not None and is_third_master(run, it.reported, master):
-            raise moved_on_error(run, master, it.reported, it.entry.config_epoch)
+        later = address in dissents and reply.entry.config_epoch > epoch and not reply.entry.failover_in_progress
+        if later and reply.reported is not None and is_third_master(run, reply.reported, master):
+            raise moved_on_error(run, master, reply.reported, reply.entry.config_epoch)
 
 
 def wait_for_leaders_hello(

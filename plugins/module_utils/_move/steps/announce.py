@@ -112,10 +112,10 @@ def _end_failover(
         **message_to_nodes(run, plan, checks),
     }
     # From far away, a failover that began just after the last poll could promote before this run's hello ends it.
-    others = [it for it in run.sentinels if it != led.leader and run.round_trips.is_distant]
+    others = [sentinel for sentinel in run.sentinels if sentinel != led.leader and run.round_trips.is_distant]
     answers = run.pool.exchange({**messages, **poll_messages(run, others)})
     checks.has_rival = any(
-        isinstance(it, SentinelReply) and it.entry.failover_in_progress for it in map(answers.get, others)
+        isinstance(answer, SentinelReply) and answer.entry.failover_in_progress for answer in map(answers.get, others)
     )
     if replica in answers:
         checks.ineligible = why_ineligible(run, replica, answers[replica])

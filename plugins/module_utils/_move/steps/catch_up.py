@@ -88,7 +88,11 @@ def _poll_and_ask_candidates(
     questions.update({address: question(address) for address in (plan.replica_to_promote, *plan.other_candidates)})
     poll, answers = poll_and_query(run, poll_messages(run, run.sentinels), questions)
     listed = answers.pop(plan.old_master, "")
-    return poll, {address: why for address, it in answers.items() if (why := why_behind(it, fence.position))}, listed
+    return (
+        poll,
+        {address: why for address, answer in answers.items() if (why := why_behind(answer, fence.position))},
+        listed,
+    )
 
 
 def _not_caught_up(run: Run, plan: Plan, fence: Fence, behind: Mapping[Address, str]) -> FailoverError:

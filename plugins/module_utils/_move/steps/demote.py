@@ -128,7 +128,9 @@ def _all_have_applied(run: Run, plan: Plan, behind: Iterable[Address], wanted: P
     The other replicas were seen at that offset earlier, so one that has become unreachable is ignored.
     """
     answers = replications(run, tuple({plan.replica_to_promote, *behind}), FAST_ANSWER_S)
-    shown = {address: it.has_applied(wanted) for address, it in answers.items() if isinstance(it, Replication)}
+    shown = {
+        address: answer.has_applied(wanted) for address, answer in answers.items() if isinstance(answer, Replication)
+    }
     return shown.get(plan.replica_to_promote, False) and all(shown.values())
 
 
@@ -141,7 +143,7 @@ def _behind(run: Run, plan: Plan, fence: Fence, final: Position, answers: Answer
     if final != fence.position or not answers:
         other_candidates = () if final == fence.position else plan.other_candidates
         answers = replications(run, (plan.replica_to_promote, *other_candidates), FAST_ANSWER_S)
-    late = {address: why for address, it in answers.items() if (why := why_behind(it, final))}
+    late = {address: why for address, answer in answers.items() if (why := why_behind(answer, final))}
     followed = answers[plan.replica_to_promote]
     if fence.has_expired_early(final) or (isinstance(followed, Replication) and followed.replid != final.replid):
         # The old master is asking for a full copy by now. A small one comes at once, so there is no time to wait.

@@ -133,13 +133,15 @@ def _preferred_and_behind(run: Run, plan: Plan, candidate: Replication, final: P
     """
     if plan.promotion == PromotedBy.MODULE or candidate.is_master:
         return None
-    electable = [it.address for it in assess_replicas(run.snapshot, run.request.max_lag_bytes) if it.electable]
-    others = [address for address in plan.others if any(run.snapshot.same(address, it) for it in electable)]
+    electable = [
+        replica.address for replica in assess_replicas(run.snapshot, run.request.max_lag_bytes) if replica.electable
+    ]
+    others = [address for address in plan.others if any(run.snapshot.same(address, replica) for replica in electable)]
     answers = replications(run, others, FAST_ANSWER_S)
     preferred = [
         address
-        for address, it in answers.items()
-        if isinstance(it, Replication) and not it.is_master and 0 < it.priority <= candidate.priority
+        for address, answer in answers.items()
+        if isinstance(answer, Replication) and not answer.is_master and 0 < answer.priority <= candidate.priority
     ]
     return next(iter(wait_applied(run, preferred, final, run.clock.now_s() + LATE_BYTES_WAIT_S)), None)
 

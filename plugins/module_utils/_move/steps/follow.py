@@ -47,12 +47,12 @@ def follow(run: Run, plan: Plan, promotion: Promotion) -> list[Address]:
             if not run.same_now(address, promotion.master) and not run.same_now(address, plan.old_master)
         ]
         before = run.pool.gather(rest, lambda address: replication(run, address, timeout_s=FAST_ANSWER_S))
-        known = {address: it for address, it in before.items() if isinstance(it, Replication)}
-        for address, it in before.items():
+        known = {address: answer for address, answer in before.items() if isinstance(answer, Replication)}
+        for address, answer in before.items():
             # A replica that Sentinel cannot reach either gets its note at the end.
-            if not isinstance(it, Replication) and not was_down(run, address):
+            if not isinstance(answer, Replication) and not was_down(run, address):
                 run.note(
-                    f"{address} could not be told to follow {promotion.master} ({it.message}); Sentinel should"
+                    f"{address} could not be told to follow {promotion.master} ({answer.message}); Sentinel should"
                     " reconfigure it later"
                 )
         for address, text in unsafe_to_repoint(run, plan, promotion.master, known).items():
@@ -94,7 +94,7 @@ def _split_by_resync_kind(
         new = replication(run, master, timeout_s=FAST_ANSWER_S)
     except ServerError:
         return list(known), []
-    quick = [address for address, it in known.items() if _resynchronizes_partially(it, new)]
+    quick = [address for address, state in known.items() if _resynchronizes_partially(state, new)]
     return quick, [address for address in known if address not in quick]
 
 

@@ -48,7 +48,9 @@ def _refuse_new_cordon(run: Run, plan: Plan) -> None:
     Otherwise the run could promote that replica, or erase the cordon when it restores ``replica-priority``.
     """
     replicas = [
-        it for it in (plan.replica_to_promote, *plan.other_candidates, *plan.lagging) if is_reachable(run.snapshot, it)
+        replica
+        for replica in (plan.replica_to_promote, *plan.other_candidates, *plan.lagging)
+        if is_reachable(run.snapshot, replica)
     ]
     for address, reply in replications(run, replicas, FAST_ANSWER_S).items():
         if isinstance(reply, Replication) and is_cordon(reply.priority) and not is_cordoned(run.snapshot, address):

@@ -139,7 +139,7 @@ def _admit_rejoined(run: Run, plan: Plan, raised: PriorityOverrides, in_sync: In
     if not rejoined:
         return plan
     further = in_sync(run, with_rejoined(plan, rejoined))
-    raised.raise_all([it for it in further.priority_overrides if it not in plan.priority_overrides])
+    raised.raise_all([override for override in further.priority_overrides if override not in plan.priority_overrides])
     return further
 
 
@@ -168,7 +168,7 @@ def would_choose_acceptable_replica(run: Run, plan: Plan, sentinel: Address, ent
     candidate = next((entry for entry in entries if snapshot.same(entry.address, plan.new_master)), None)
     if candidate is None or candidate.down:
         return False
-    others = set(plan.other_candidates) - {it.address for it in plan.optional_overrides}
+    others = set(plan.other_candidates) - {override.address for override in plan.optional_overrides}
     good = (plan.replica_to_promote, *(others if plan.any_candidate else ()))
     return not any(
         entry.priority <= candidate.priority

@@ -56,7 +56,11 @@ def _plan_with_another(run: Run, plan: Plan, refused: RefusedError) -> Plan | No
     if run.request.target is not None and not run.request.is_proposal:
         return None
     behind = refused.seen["behind"]
-    stuck = {it: behind[str(it)] for it in (plan.replica_to_promote, *plan.other_candidates) if str(it) in behind}
+    stuck = {
+        replica: behind[str(replica)]
+        for replica in (plan.replica_to_promote, *plan.other_candidates)
+        if str(replica) in behind
+    }
     snapshot = replace(run.snapshot, stuck={**run.snapshot.stuck, **stuck})
     # Where this host is too far away to promote, it still is.
     promotion = PromotedBy.SENTINEL if plan.promotion == PromotedBy.SENTINEL else run.request.promotion

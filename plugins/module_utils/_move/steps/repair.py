@@ -34,25 +34,25 @@ def repair(run: Run, repairs: Sequence[Repair]) -> None:
     if not repairs:
         return
     with run.step(REPAIR):
-        for it in repairs:
-            if it.on_sentinel:
-                _repair_sentinel(run, it)
+        for planned_repair in repairs:
+            if planned_repair.on_sentinel:
+                _repair_sentinel(run, planned_repair)
                 continue
-            client = run.pool.node(it.address)
+            client = run.pool.node(planned_repair.address)
             try:
-                if it.follow is not None:
-                    _refuse_if_moved(run, it.address, it.follow)
-                    master = run.snapshot.address_to_send(it.follow)
+                if planned_repair.follow is not None:
+                    _refuse_if_moved(run, planned_repair.address, planned_repair.follow)
+                    master = run.snapshot.address_to_send(planned_repair.follow)
                     client.execute_once("REPLICAOF", master.host, master.port)
                 else:
-                    client.transact(*(("CONFIG", "SET", name, value) for name, value in it.settings))
-                run.record.add_repair(str(it))
-                run.timeline.add(EntryKind.REPAIRED, it.address, str(it))
+                    client.transact(*(("CONFIG", "SET", name, value) for name, value in planned_repair.settings))
+                run.record.add_repair(str(planned_repair))
+                run.timeline.add(EntryKind.REPAIRED, planned_repair.address, str(planned_repair))
                 rewrite(run, client)
             except ServerError as error:
                 raise failure(
                     "repair_left" if run.record.moved else "repair_failed",
-                    f"the repair '{it}' was not confirmed as complete: {error.message}",
+                    f"the repair '{planned_repair}' was not confirmed as complete: {error.message}",
                 ) from error
 
 
@@ -74,7 +74,9 @@ def would_save_roles(run: Run) -> bool:
 
     Add a note naming the nodes.
     """
-    addresses = [it for it in _roles_in_doubt(run, _role_changes(run)) if may_rewrite(run.snapshot.node(it))]
+    addresses = [
+        address for address in _roles_in_doubt(run, _role_changes(run)) if may_rewrite(run.snapshot.node(address))
+    ]
     if addresses:
         run.note(would_save(addresses))
     return bool(addresses)

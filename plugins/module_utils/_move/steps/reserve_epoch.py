@@ -62,7 +62,10 @@ def spare_epoch(run: Run, leader: Address) -> int | None:
         rows = run.pool.sentinel(leader).query("SENTINEL", "MASTERS", timeout_s=SENTINEL_ANSWER_S)
     except ServerError:
         rows = []
-    entries = [*map(parse_master_entry, rows), *(it.master for it in run.snapshot.monitoring_sentinels if it.master)]
+    entries = [
+        *map(parse_master_entry, rows),
+        *(view.master for view in run.snapshot.monitoring_sentinels if view.master),
+    ]
     return 2 + max(entry.config_epoch for entry in entries)
 
 

@@ -159,7 +159,10 @@ def _save_roles(run: Run, plan: Plan, master: Address, waiting: _Settling) -> No
 
     If the files so far were all read-only, the other nodes show whether the whole deployment is built that way.
     """
-    following = [*(waiting.masters & {master}), *(it for it in waiting.wanted if waiting.states.get(it) == "")]
+    following = [
+        *(waiting.masters & {master}),
+        *(address for address in waiting.wanted if waiting.states.get(address) == ""),
+    ]
     if not run.request.rewrite_config:
         run.note(NOT_REWRITTEN)
     elif plan.action == Action.JOIN or run.record.demoted_first or run.record.has_only_read_only_files:
@@ -194,11 +197,11 @@ def _waiting(run: Run, plan: Plan, master: Address) -> _Settling:
             if address and not run.snapshot.same(address, master)
         )
     )
-    remote = tuple(it for it in wanted if is_out_of_reach(run, it))
+    remote = tuple(address for address in wanted if is_out_of_reach(run, address))
     asked = tuple(
-        it
-        for it in (master, *wanted)
-        if it not in remote and (plan.strategy == Strategy.FENCED or is_reachable(run.snapshot, it))
+        address
+        for address in (master, *wanted)
+        if address not in remote and (plan.strategy == Strategy.FENCED or is_reachable(run.snapshot, address))
     )
     return _Settling(
         wanted,

@@ -36,18 +36,19 @@ def _agreed_master(run: Run, plan: Plan) -> Address | None:
         # An identity is an address as this host reaches it. It only serves to compare: no server and no result may get
         # it.
         names = {
-            run.snapshot.identity(it.reported) if it.reported else None: it.reported for it in poll.replies.values()
+            run.snapshot.identity(reply.reported) if reply.reported else None: reply.reported
+            for reply in poll.replies.values()
         }
         if not poll.unreachable and not poll.in_progress() and len(names) == 1:
             (named,) = names.values()
-            return next((it for it in (*plan.others, plan.old_master) if run.snapshot.same(it, named)), named)
+            return next((node for node in (*plan.others, plan.old_master) if run.snapshot.same(node, named)), named)
         if notice_stuck_leader(run, poll):
             raise failure("joined_failover_unfinished", f"the failover led by Sentinel {plan.leaders[0]} is stuck")
         wait.pending = (
             f"the failover led by Sentinel {plan.leaders[0]} is still in progress, or not every Sentinel has confirmed"
             " its result"
         )
-    fences = [it.address for it in plan.repairs if is_fence(it)]
+    fences = [repair.address for repair in plan.repairs if is_fence(repair)]
     fenced = [
         f"{address} refuses writes until the settings left by an interrupted run are restored" for address in fences
     ]

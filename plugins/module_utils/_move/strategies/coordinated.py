@@ -112,9 +112,9 @@ def _is_still_master(run: Run, master: Address) -> bool:
             return said == "master"
         poll = poll_sentinels(run)
         entries = [reply.entry for reply in poll.replies.values()]
-        if any(it.role_reported != "master" or not run.same_now(it.address, master) for it in entries):
+        if any(entry.role_reported != "master" or not run.same_now(entry.address, master) for entry in entries):
             return False
-        if any(it.info_age_ms < 1000 * (poll.sent_at_s - began_s) for it in entries):
+        if any(entry.info_age_ms < 1000 * (poll.sent_at_s - began_s) for entry in entries):
             return True
         wait.pending = f"the failover was given up, and no Sentinel has yet confirmed that {master} is still a master"
     return False

@@ -44,8 +44,8 @@ def finish(run: Run, plan: Plan) -> None:
 
 def _has_single_choice(run: Run, plan: Plan) -> bool:
     """Return whether the leader can only choose the planned replica, as after a run that has raised priorities."""
-    leaders = (it for it in run.snapshot.sentinels if it.address == plan.leaders[0])
-    return any(would_choose_acceptable_replica(run, plan, it.address, it.replicas) for it in leaders)
+    leaders = (view for view in run.snapshot.sentinels if view.address == plan.leaders[0])
+    return any(would_choose_acceptable_replica(run, plan, leader.address, leader.replicas) for leader in leaders)
 
 
 def _finish_promotion(run: Run, plan: Plan, demotion: Demotion) -> Promotion:

@@ -75,7 +75,7 @@ def by_module(
     """
     checks = TriggerChecks(demotion.poll)
     led = trigger_failover(
-        run, plan, leaders, demotion.poll, demotion, lambda it: check_during_trigger(run, plan, it, checks)
+        run, plan, leaders, demotion.poll, demotion, lambda leader: check_during_trigger(run, plan, leader, checks)
     )
     if led is None:
         return recover_from_failed_promotion(run, plan, (), demotion)
@@ -111,9 +111,15 @@ def _stand_in(run: Run, plan: Plan, demotion: Demotion, leader: Address) -> Addr
     """
     if demotion.candidate_is_master:
         return None
-    ranked = (it for it, _priority in sorted(plan.priorities, key=lambda it: it[1]) if it != plan.replica_to_promote)
-    complete = (it for it in ranked if it in demotion.caught_up)
-    return next((it for it in complete if isinstance(routes_to(run.snapshot, it, leader)[leader], Route)), None)
+    ranked = (
+        replica
+        for replica, _priority in sorted(plan.priorities, key=lambda replica_and_priority: replica_and_priority[1])
+        if replica != plan.replica_to_promote
+    )
+    complete = (replica for replica in ranked if replica in demotion.caught_up)
+    return next(
+        (replica for replica in complete if isinstance(routes_to(run.snapshot, replica, leader)[leader], Route)), None
+    )
 
 
 def by_sentinel(
@@ -217,7 +223,9 @@ def _promote_another_replica(run: Run, plan: Plan, demotion: Demotion) -> Promot
     """
     copied = f"{plan.old_master} seems to have lost writes in a full resync from a replica that has restarted"
     answers = replications(run, demotion.caught_up, FAST_ANSWER_S)
-    kept = [it for it, reply in answers.items() if isinstance(reply, Replication) and reply.holds(demotion.final)]
+    kept = [
+        address for address, reply in answers.items() if isinstance(reply, Replication) and reply.holds(demotion.final)
+    ]
     have = [address for address in kept if has_restarted(run, address) is False]
     if not have:
         run.record.may_have_lost(f"{copied}, and no other replica was seen to have those writes: all data may be lost")
