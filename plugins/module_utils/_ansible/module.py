@@ -170,9 +170,12 @@ def _hide_pasted_passwords(module: AnsibleModule) -> None:
         # The keys of targets are names of masters, which may have any character.
         if has_credentials(list(value.values()) if name == "targets" and value else value):
             hidden = f"{MASK}@"
-            module.params[name] = (
-                {hidden: hidden} if isinstance(value, dict) else [hidden] if isinstance(value, list) else hidden
-            )
+            if isinstance(value, dict):
+                module.params[name] = {hidden: hidden}
+            elif isinstance(value, list):
+                module.params[name] = [hidden]
+            else:
+                module.params[name] = hidden
 
 
 def stop_on_signals() -> Callable[[], bool]:

@@ -124,7 +124,8 @@ def headline(counts: Mapping[str, int], hosts: Sequence[str], repairs: int = 0) 
     }
     rest = Counter(counts) - Counter({str(Outcome.PLANNED): repairs})
     parts = [f"{rest[outcome]} {words.get(outcome, outcome)}" for outcome in DRAIN_OUTCOMES if rest[outcome]]
-    parts += [f"{repairs} to be repaired without a switchover"] if repairs else []
+    if repairs:
+        parts.append(f"{repairs} to be repaired without a switchover")
     return f"Masters on {', '.join(hosts)}: {', '.join(parts) or 'none'}."
 
 

@@ -89,7 +89,12 @@ def _words(value: Any) -> Iterator[str]:
         host, port = fields.pop("host", "") or fields.pop("ip", ""), fields.pop("port", "")
         if not host or fields:
             raise InputError("a mapping describes one server: it needs a host, and takes only the keys host and port")
-        yield f"[{host}]:{port}" if port and _is_ipv6(host) else f"{host}:{port}" if port else host
+        if not port:
+            yield host
+        elif _is_ipv6(host):
+            yield f"[{host}]:{port}"
+        else:
+            yield f"{host}:{port}"
     elif is_sequence(value):
         for part in value:
             yield from _words(part if isinstance(part, str) and not part.startswith("{") else structure(part))

@@ -95,7 +95,8 @@ def _note_priority_0(job: Job, node: NodeView) -> None:
         f"{node.address} has replica-priority 0{since}, so Sentinel never promotes it. To change that, run on that"
         " node: CONFIG SET replica-priority 100"
     )
-    text += f", and {how_to_save(node)}" if job.rewrite_config else ""
+    if job.rewrite_config:
+        text += f", and {how_to_save(node)}"
     job.note(warning(text) if was_removed else text)
 
 

@@ -267,7 +267,7 @@ class Stranded:
             missed = (
                 f" What they sent with {joined(sorted(self._accepted_at_s))} meanwhile did not reach the new master."
             )
-        closed = f" ({clients_in_words(self._last)}); their connections were closed again" * bool(self.closed)
+        closed = f" ({clients_in_words(self._last)}); their connections were closed again" if self.closed else ""
         return (
             f"clients came back to {self.address} and {effect} for {took_s:.1f} s{closed}.{missed} Possible causes: a proxy or virtual address that had not"
             " switched yet, or a library that reconnects without asking Sentinel (docs/reference/clients.md)"
@@ -278,7 +278,7 @@ class Stranded:
         commands = sorted(name for name, at_s in self._accepted_at_s.items() if self._polled_at_s < at_s + QUIET_S)
         who = clients_in_words(self._last)
         if not commands:
-            seen = f" (last closed: {who}): closing their connections did not help" * bool(self.closed)
+            seen = f" (last closed: {who}): closing their connections did not help" if self.closed else ""
             return warning(
                 f"{self.address} still refused writes after {took_s:.1f} s{seen}.",
                 "Point these clients, or their proxy or virtual address, to the new master. Or run the failback.",

@@ -56,7 +56,12 @@ def preference_notes(
     notes = [f"prefer: no replica of {snapshot.master_name} is on {', '.join(empty)}"] if empty else []
     is_met = snapshot.on_host(target, request.prefer)
     named = request.target is not None and not request.is_proposal
-    otherwise = "" if is_met else f"the target is {target}" if named else f"the plan has chosen {target}"
+    if is_met:
+        otherwise = ""
+    elif named:
+        otherwise = f"the target is {target}"
+    else:
+        otherwise = f"the plan has chosen {target}"
     for replica in replicas:
         if replica.address != target and snapshot.on_host(replica.address, request.prefer):
             why = _ineligible(snapshot, request, replica) or _worse(

@@ -205,7 +205,9 @@ def _suited_by_version(snapshot: Snapshot, eligible: list[Eligibility]) -> tuple
 
     def unlike_the_master(candidate: tuple[Eligibility, NodeView]) -> int:
         node = candidate[1]
-        return 0 if node.same_series(master) else 2 if node.older_than(master) else 1
+        if node.same_series(master):
+            return 0
+        return 2 if node.older_than(master) else 1
 
     best, runs = min(known, key=unlike_the_master)
     suited = [

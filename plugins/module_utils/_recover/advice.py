@@ -96,7 +96,8 @@ class Advice:
         if not found and not is_recovery_needed(self.evidence.snapshot, choice, self.request):
             return None
         found += [*self._missing_sentinel_errors(), *self._unreachable_node_errors(choice)]
-        found += self._outage_errors(choice) if found or not can_wait else ()
+        if found or not can_wait:
+            found += self._outage_errors(choice)
         if not found:
             return self._plan_changed_error(choice)
         # Advise starting the unreachable nodes before giving up on the unreachable Sentinels, which may be on the same
@@ -189,7 +190,7 @@ class Advice:
             text = f"the master {outage.master.address} may still take writes: {outage.why_not_gone}{alone}{tilt}"
             yield FailoverError("master_heard", text, "" if outage.why_stale else REPAIR_NETWORK)
         if outage.why_stale and not any(self._unreachable_node_errors(choice)):
-            hurry = ". Hurry, Sentinel may promote a replica" * outage.may_be_replaced_soon
+            hurry = ". Hurry, Sentinel may promote a replica" if outage.may_be_replaced_soon else ""
             yield FailoverError("loss_not_accepted", outage.why_stale + hurry, self._first_start(choice))
 
     def _why_candidate_may_be_stale(self, master: NodeView) -> str:
@@ -286,7 +287,8 @@ class Advice:
         if stale and not is_waived:
             silent = joined(node.address for node in self.members.silent)
             text = f"{stale[0]}, so {silent} may be newer"
-            text += ". Hurry, Sentinel may promote a replica" * self._may_sentinel_promote
+            if self._may_sentinel_promote:
+                text += ". Hurry, Sentinel may promote a replica"
             yield FailoverError("loss_not_accepted", text, self._first_start(choice))
 
     @property
@@ -323,8 +325,11 @@ class Advice:
             nodes = "the reachable, non-diverged nodes" if better.lacking else "the nodes that answer"
             return [f"{better.master.address} has every write of {nodes}.", *first, *second]
         offered = self._targets_to_offer(choice)
-        verdict = [f"{choice.master.address} is likely the best."] * bool(choice.likely and not self.request.target)
-        verdict += ["Choose one; the others' data remain."] * (len(offered) > 1)
+        verdict = []
+        if choice.likely and not self.request.target:
+            verdict.append(f"{choice.master.address} is likely the best.")
+        if len(offered) > 1:
+            verdict.append("Choose one; the others' data remain.")
         return [*verdict, *(step for node in offered for step in self._command_to_promote(node, choice, offered))]
 
     def _choice_without_loss(self, choice: Choice) -> Choice | None:
@@ -348,9 +353,11 @@ class Advice:
         verb = "To stay with" if node is self.evidence.agreed_master else "To promote"
         if loss := self._what_is_given_up(node):
             label = f"{'For' if offered[1:] else verb} {name}, giving up {loss}"
+            if "overwrite" in fate:
+                label += fate
         else:
             label = f"For {name}" if offered[1:] else f"{verb} {name}{fate}"
-        return f"{label}{fate * bool(loss and 'overwrite' in fate)}:", self.rerun_command(**options)
+        return f"{label}:", self.rerun_command(**options)
 
     def _what_is_given_up(self, master: NodeView) -> str:
         """Describe the data on unreachable servers that promoting ``master`` abandons; an empty string if none."""
@@ -358,7 +365,7 @@ class Advice:
             # With consent the refusal does not mention the gap, and the command must not hide it.
             gap = _known_gap(self.outage) if self.outage and self.request.has_consent else ""
             return f"writes that only {with_verb([node.address for node in self.members.silent], 'has', 'have')}{gap}"
-        return "writes to any master promoted elsewhere" * self._lacks_sentinel_majority
+        return "writes to any master promoted elsewhere" if self._lacks_sentinel_majority else ""
 
     def _options_required_to_promote(self, master: NodeView) -> dict[str, object]:
         """Return the ``accept_loss`` and ``min_sentinels`` options that a rerun needs to promote ``master``."""
@@ -396,9 +403,8 @@ class Advice:
             text = "No replica can be promoted" if has_master else "Sentinel can promote no replica that answers"
         else:
             is_alone = all(node.address == first.address for node in free)
-            text = (
-                f"{first.address} has no replica to fail over to{'' if master else ' if promoted'}" if is_alone else ""
-            )
+            condition = "" if master else " if promoted"
+            text = f"{first.address} has no replica to fail over to{condition}" if is_alone else ""
         return FailoverError("node_held", text, "") if text else None
 
     def too_few_replicas(self, master: NodeView, held: Collection[Address]) -> FailoverError | None:

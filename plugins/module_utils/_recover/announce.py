@@ -88,7 +88,7 @@ def announce(job: Job, snapshot: Snapshot, node: NodeView) -> dict[Address, str]
             verb = f"answered '{why}' to" if (why := refusals[address].get("PUBLISH")) else "received"
             left[address] = IgnoredHello(f"Sentinel {address} {verb} the announcement but still reports {answer}")
         elif why := refusals[address].get("SENTINEL"):
-            harm = f", or it will make {master} a replica of itself within seconds" * (address in doubles)
+            harm = f", or it will make {master} a replica of itself within seconds" if address in doubles else ""
             left[address] = f"Sentinel {address} refused a reset ({why}). Send it SENTINEL RESET {name} at once{harm}"
         else:
             job.say("announce", f"Sentinel {address} reports {master} (announced with config epoch {epoch})")

@@ -118,7 +118,9 @@ class Choice:
 
     @property
     def certainty(self) -> str:
-        return "proved" if not self.contested else "likely" if self.likely else "unknown"
+        if not self.contested:
+            return "proved"
+        return "likely" if self.likely else "unknown"
 
     @property
     def reported_certainty(self) -> str:
@@ -249,7 +251,9 @@ def is_barred_from_promotion(snapshot: Snapshot, node: NodeView) -> bool:
 
 def harm_of_promoting(node: NodeView) -> str:
     """Say what promoting a replica costs although its offset is current; an empty string if nothing is known."""
-    too_large = "it is above its maxmemory, so as a master it evicts keys or refuses writes" * is_above_maxmemory(node)
+    too_large = ""
+    if is_above_maxmemory(node):
+        too_large = "it is above its maxmemory, so as a master it evicts keys or refuses writes"
     return "" if node.is_master else skipped_writes(node) or too_large
 
 

@@ -252,7 +252,9 @@ def verdict(here: str, there: str, tolerance_ms: int) -> str:
     Expiry times may differ by ``tolerance_ms``. Return an empty string if neither node has the key.
     """
     if ABSENT in (here, there):
-        return "" if here == there else "only_there" if here == ABSENT else "only_here"
+        if here == there:
+            return ""
+        return "only_there" if here == ABSENT else "only_here"
     digest, _at, expiry_ms = here.partition("@")
     other_digest, _at, other_expiry_ms = there.partition("@")
     if abs(int(expiry_ms or 0) - int(other_expiry_ms or 0)) > tolerance_ms:

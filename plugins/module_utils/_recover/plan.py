@@ -260,10 +260,11 @@ def why_not_lossless(snapshot: Snapshot, members: Members, choice: Choice, outag
 
 def _how_current(master: NodeView, outage: Outage) -> str:
     """Return a suffix that says what the new ``master`` may have missed of the unreachable one; empty if nothing."""
-    gaps = [f"was at least {outage.missing_bytes:,} bytes behind"] * bool(outage.missing_bytes)
-    gaps += [f"may have lost its link up to {outage.missed_s} s before the old master's last answer"] * bool(
-        outage.missed_s
-    )
+    gaps = []
+    if outage.missing_bytes:
+        gaps.append(f"was at least {outage.missing_bytes:,} bytes behind")
+    if outage.missed_s:
+        gaps.append(f"may have lost its link up to {outage.missed_s} s before the old master's last answer")
     return f"; {master.address} {', and '.join(gaps)}" if gaps else ""
 
 

@@ -289,7 +289,8 @@ def lasting_holds(evidence: Evidence, choice: Choice | None, keeps_all: bool) ->
         return nodes
     held: list[NodeView] = []
     for node in sorted(nodes, key=lambda node: not has_strong_evidence(evidence, master, node)):
-        held += [node] * _may_stay_held(evidence, master, node, held)
+        if _may_stay_held(evidence, master, node, held):
+            held.append(node)
     return held
 
 

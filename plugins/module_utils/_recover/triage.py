@@ -400,7 +400,8 @@ class Triage:
             )
             if not why:
                 break
-            why += f"; {RESTARTED_WHILE_LOADING}" * self._keeps_restarting
+            if self._keeps_restarting:
+                why += f"; {RESTARTED_WHILE_LOADING}"
             reporter.report(Wait(why, job.deadline_s - job.clock.now_s()))
         self._report_restarts()
         if moving := why_failing_over(self.evidence.snapshot):

@@ -156,7 +156,9 @@ class Watcher:
         # A switchover needs its own pause of the master, and lifts ours with it.
         self._send([] if is_master and self.node.write_pause and self._has_switchover() else self._unfence())
         was_master = CHANGES_OF_ROLE & parse_commands(answers[0][-1])
-        return (Return.UNSEEN if was_master else Return.REPLICA) if is_new else None
+        if not is_new:
+            return None
+        return Return.UNSEEN if was_master else Return.REPLICA
 
     def _has_switchover(self) -> bool:
         with suppress(ServerError):

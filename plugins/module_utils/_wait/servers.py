@@ -113,7 +113,8 @@ def missing(snapshot: Snapshot, expected: Expected, max_lag_bytes: int) -> list[
         rows += _node_problems(snapshot, address, max_lag_bytes)
     for address in expected.sentinels:
         detail, remedy = _sentinel_problem(snapshot, expected, address)
-        rows += [Missing(name, str(address), detail, remedy, remedy in (SILENT, STALLED_SENTINEL))] if detail else []
+        if detail:
+            rows.append(Missing(name, str(address), detail, remedy, remedy in (SILENT, STALLED_SENTINEL)))
     return rows
 
 

@@ -194,7 +194,10 @@ def _since_s(rows: tuple[Any, ...], holds: Any) -> float | None:
     """
     since = None
     for row in rows:
-        since = (row[0] if since is None else since) if holds(row) else None
+        if not holds(row):
+            since = None
+        elif since is None:
+            since = row[0]
     return since
 
 

@@ -283,7 +283,9 @@ def record_replicas(run: Run, master: Address, waiting: NodeStates) -> None:
     partial = full is not None and full <= len(waiting.syncing)
     for address in waiting.wanted:
         missing = waiting.states.get(address, "")
-        resync = "full" if address in waiting.syncing else "partial" if partial else "unknown"
+        resync = "partial" if partial else "unknown"
+        if address in waiting.syncing:
+            resync = "full"
         run.record.add_replica(
             {
                 **address.as_result(),
