@@ -125,32 +125,14 @@ def _peer_view(entry: PeerEntry) -> dict[str, Any]:
 
 def node_view(snapshot: Snapshot, node: NodeView) -> dict[str, Any]:
     """Return one node's role, state, settings and replication details as plain data for a module result."""
-    replication, state = node.replication, node_state(snapshot, node.address)
     return {
-        "address": str(node.address),
-        **node.address.as_result(),
-        "error": node.error or None,
-        "error_code": node.error_code or None,
-        "product": node.product or None,
-        "version": _version(node.version),
-        "run_id": node.run_id or None,
-        "foreign": is_foreign(snapshot, node.address) or (False if node.reachable else None),
-        "hidden": any(node is other for other in unlisted_replicas(snapshot)) or (False if node.reachable else None),
-        "cordoned": is_cordoned(snapshot, node.address),
-        "held": is_held(node) if node.reachable else None,
-        "hold_remedy": hold_remedy(snapshot) if is_held(node) else None,
-        "state": str(state.condition),
-        "in_sync": state.in_sync,
+        **_node_identity_view(node),
+        **_node_state_view(snapshot, node),
         "uptime_s": node.uptime_s,
         "process_id": _info_number(node, "process_id"),
         "build_id": node.info.get("redis_build_id"),
-        "role": node.role.role if node.role else None,
-        "link": (node.role.link or None) if node.role else None,
-        "loading": is_loading(node) if node.reachable else None,
-        "aof_rewriting": node.is_rewriting_aof if node.reachable else None,
-        "aof_rewrite_time_s": _info_number(node, "aof_current_rewrite_time_sec"),
-        "aof_last_rewrite_status": node.info.get("aof_last_bgrewrite_status"),
-        "rdb_last_save_status": node.info.get("rdb_last_bgsave_status"),
+        **_node_role_view(node),
+        **_node_persistence_view(node),
         "used_memory_bytes": _info_number(node, "used_memory"),
         "maxmemory_bytes": node.number("maxmemory"),
         "config_file": node.info.get("config_file") or None,
@@ -162,7 +144,56 @@ def node_view(snapshot: Snapshot, node: NodeView) -> dict[str, Any]:
         "min_replicas_max_lag_s": node.number("min-replicas-max-lag"),
         "full_resyncs": _info_number(node, "sync_full"),
         "partial_resyncs": _info_number(node, "sync_partial_ok"),
-        "replication": _replication_view(snapshot, replication) if replication else None,
+        "replication": _replication_view(snapshot, node.replication) if node.replication else None,
+    }
+
+
+def _node_identity_view(node: NodeView) -> dict[str, Any]:
+    return {
+        "address": str(node.address),
+        **node.address.as_result(),
+        "error": node.error or None,
+        "error_code": node.error_code or None,
+        "product": node.product or None,
+        "version": _version(node.version),
+        "run_id": node.run_id or None,
+    }
+
+
+def _node_state_view(snapshot: Snapshot, node: NodeView) -> dict[str, Any]:
+    state = node_state(snapshot, node.address)
+    is_hidden = any(node is replica for replica in unlisted_replicas(snapshot))
+    return {
+        "foreign": _unknown_if_unseen(node, is_foreign(snapshot, node.address)),
+        "hidden": _unknown_if_unseen(node, is_hidden),
+        "cordoned": is_cordoned(snapshot, node.address),
+        "held": is_held(node) if node.reachable else None,
+        "hold_remedy": hold_remedy(snapshot) if is_held(node) else None,
+        "state": str(state.condition),
+        "in_sync": state.in_sync,
+    }
+
+
+def _unknown_if_unseen(node: NodeView, is_seen: bool) -> bool | None:
+    """Return ``True`` for a fact that was seen. Otherwise return ``False``, or ``None`` if the node is unreachable."""
+    if is_seen:
+        return True
+    return False if node.reachable else None
+
+
+def _node_role_view(node: NodeView) -> dict[str, Any]:
+    if not node.role:
+        return {"role": None, "link": None}
+    return {"role": node.role.role, "link": node.role.link or None}
+
+
+def _node_persistence_view(node: NodeView) -> dict[str, Any]:
+    return {
+        "loading": is_loading(node) if node.reachable else None,
+        "aof_rewriting": node.is_rewriting_aof if node.reachable else None,
+        "aof_rewrite_time_s": _info_number(node, "aof_current_rewrite_time_sec"),
+        "aof_last_rewrite_status": node.info.get("aof_last_bgrewrite_status"),
+        "rdb_last_save_status": node.info.get("rdb_last_bgsave_status"),
     }
 
 

@@ -70,6 +70,32 @@ def decide(snapshot: Snapshot, request: Request, unsubscribed: Collection[Addres
 
 
 def _decide(snapshot: Snapshot, request: Request, unsubscribed: Collection[Address]) -> Plan:
+    notes = _check_deployment(snapshot, request)
+    plan_to_complete = plan_to_join(snapshot, request) or plan_to_finish_announcing(snapshot, request)
+    if plan_to_complete is not None:
+        return plan_to_complete
+    old_master = _agreed_master(snapshot, request)
+    repairs = find_repairs(snapshot)
+    plan_to_finish = plan_to_finish_move(snapshot, request, old_master, repairs, unsubscribed)
+    if plan_to_finish is not None:
+        return plan_to_finish
+    stays = _plan_to_stay(snapshot, request, old_master, repairs, notes)
+    if stays is not None:
+        _require_master_role(snapshot, old_master)
+        return replace(stays, notes=(*stays.notes, *_warnings_about_master(snapshot, request, old_master, repairs)))
+    _require_time(request)
+    _require_fit_to_move(snapshot, request, old_master)
+    plan = plan_move(choose_move(snapshot, request, old_master, unsubscribed), repairs)
+    _require_sound_configuration(snapshot, request)
+    return replace(plan, notes=(*notes, *_notes_on_move(snapshot, request, old_master, plan), *plan.notes))
+
+
+def _check_deployment(snapshot: Snapshot, request: Request) -> tuple[str, ...]:
+    """Run the checks that come before any plan, and return the notes on what they have found.
+
+    Raises:
+        RefusedError: The check of the Sentinels' reachability or of holds has failed, or no Sentinel knows the master.
+    """
     reachable = check_sentinels_reachable(snapshot, request.min_sentinels)
     if critical(reachable):
         # A Sentinel that has taken the run id of another one is missed under its old run id.
@@ -78,44 +104,57 @@ def _decide(snapshot: Snapshot, request: Request, unsubscribed: Collection[Addre
     holds = [check for check in check_no_hold(snapshot) if check.status != "ok"]
     _require(holds)
     notes = (
-        *(warning(f"{check.detail}.", check.remedy) for check in holds),
+        *_as_warnings(holds),
         *(check.detail for check in reachable if check.status != "ok" and check not in unlisted),
-        *(
-            warning(f"{check.detail}.", check.remedy)
-            for check in (*unlisted, *warnings_for_move(snapshot, request.waivers))
-        ),
+        *_as_warnings([*unlisted, *warnings_for_move(snapshot, request.waivers)]),
         *_unmatched_hosts(snapshot, request),
     )
     if not snapshot.monitoring_sentinels:
         _require(check_master_known(snapshot))
-    joined = plan_to_join(snapshot, request) or plan_to_finish_announcing(snapshot, request)
-    if joined is not None:
-        return joined
-    old_master = _agreed_master(snapshot, request)
-    repairs = find_repairs(snapshot)
-    settled = plan_to_finish_move(snapshot, request, old_master, repairs, unsubscribed)
-    if settled is not None:
-        return settled
-    stays = _plan_to_stay(snapshot, request, old_master, repairs, notes)
-    if stays is not None:
-        _require_master_role(snapshot, old_master)
-        return replace(stays, notes=(*stays.notes, *_warnings_about_master(snapshot, request, old_master, repairs)))
-    _require_time(request)
-    lossy = request.strategy == Strategy.PLAIN or is_down(snapshot)
-    if not lossy:
+    return notes
+
+
+def _require_fit_to_move(snapshot: Snapshot, request: Request, old_master: Address) -> None:
+    """Check that the deployment allows a switchover. One that is to lose no write has further conditions.
+
+    Raises:
+        RefusedError: A check has failed.
+    """
+    may_lose_writes = request.strategy == Strategy.PLAIN or is_down(snapshot)
+    if may_lose_writes:
+        if not request.accept_loss:
+            _require(check_promoted_replicas(snapshot))
+        _require(unmet(snapshot, Required.TO_MOVE))
+    else:
         # Check these first: the later checks assess the state after a switchover, and would hide the cause.
         _require_master_role(snapshot, old_master, may_load=False)
         _require(check_last_copies(snapshot))
-    elif not request.accept_loss:
-        _require(check_promoted_replicas(snapshot))
-    hard = [Required.TO_MOVE] if lossy else [Required.TO_MOVE, Required.FOR_NO_LOSS]
-    _require(unmet(snapshot, *hard))
-    plan = plan_move(choose_move(snapshot, request, old_master, unsubscribed), repairs)
+        _require(unmet(snapshot, Required.TO_MOVE, Required.FOR_NO_LOSS))
+
+
+def _require_sound_configuration(snapshot: Snapshot, request: Request) -> None:
+    """Check the names that the nodes announce, and that no node would fail to start, unless the user waives that.
+
+    Raises:
+        RefusedError: A check has failed.
+    """
     misnamed = [] if ANNOUNCED_NAME in request.waivers else check_announced_name(snapshot)
     _require([*failing_starts(snapshot, request.waivers), *misnamed])
-    crash = crash_after_demotion(snapshot)
-    risks = (*([warning(crash)] if crash else []), *_risks(snapshot, request, plan), *_slow_rewrite(snapshot, plan))
-    return replace(plan, notes=(*notes, *risks, *_failed_rewrites(snapshot.node(old_master), request), *plan.notes))
+
+
+def _notes_on_move(snapshot: Snapshot, request: Request, old_master: Address, plan: Plan) -> list[str]:
+    """Return the notes on what may go wrong during or after the planned switchover."""
+    notes = []
+    if crash := crash_after_demotion(snapshot):
+        notes.append(warning(crash))
+    notes += _risks(snapshot, request, plan)
+    notes += _slow_rewrite(snapshot, plan)
+    notes += _failed_rewrites(snapshot.node(old_master), request)
+    return notes
+
+
+def _as_warnings(checks: Sequence[Check]) -> list[str]:
+    return [warning(f"{check.detail}.", check.remedy) for check in checks]
 
 
 def _slow_rewrite(snapshot: Snapshot, plan: Plan) -> list[str]:
@@ -140,7 +179,7 @@ def _risks(snapshot: Snapshot, request: Request, plan: Plan) -> list[str]:
         *([] if PLACEMENT in request.waivers else check_host_of_master(snapshot, plan.new_master)),
         *check_writes_without(snapshot, plan.new_master, request.avoid),
     ]
-    return [warning(f"{check.detail}.", check.remedy) for check in checks]
+    return _as_warnings(checks)
 
 
 def _without_need_to_rewrite(snapshot: Snapshot) -> Snapshot:
@@ -272,7 +311,7 @@ def _warnings_about_master(
     They say that this master is unreachable, is not the only working master, or may lack data.
     """
     node, found = snapshot.node(named), diagnose(snapshot, replace(request, target=None, avoid=()))
-    doubts = [warning(f"{check.detail}.", check.remedy) for check in check_last_copies(snapshot)]
+    doubts = _as_warnings(check_last_copies(snapshot))
     is_lifted = deployment_state(snapshot).situation == Situation.REFUSING_WRITES and any(map(is_fence, repairs))
     if found is not None and not is_lifted:
         return [warning(f"{found.headline}.", found.remedy), *doubts]

@@ -17,8 +17,8 @@ from .._model.finding import refuse
 from .._model.hold import is_held
 from .._model.identity import is_foreign, known_replicas, node_meant, other_names
 from .._model.request import Request
-from .._model.snapshot import SentinelView, Snapshot
-from .._model.strategy import PromotedBy, Strategy
+from .._model.snapshot import NodeView, SentinelView, Snapshot
+from .._model.strategy import PromotedBy, Promoter, Strategy
 from .._state.markers import fenced_nodes, overridden_nodes
 from .leader import eligible_leaders
 from .plan import Action, Plan, Repair, self_recovery_within_ms
@@ -191,30 +191,59 @@ class Announcement:
     epoch: int
 
 
+@dataclass(frozen=True)
+class _Reports:
+    """The Sentinels that report a master, split by their configuration epoch.
+
+    Attributes:
+        epoch: The newest epoch that any of these Sentinels has.
+        aware: The Sentinels that have this epoch.
+        unaware: The Sentinels that have an older epoch.
+    """
+
+    epoch: int
+    aware: tuple[SentinelView, ...]
+    unaware: tuple[SentinelView, ...]
+
+    def agree_on(self, snapshot: Snapshot, *, old: Address, new: Address) -> bool:
+        """Return whether every aware Sentinel reports ``new``, and every unaware Sentinel reports ``old``."""
+        if not all(snapshot.same(view.current, new) for view in self.aware):
+            return False
+        return all(snapshot.same(view.current, old) for view in self.unaware)
+
+    def as_announcement(self, *, old: Address, new: Address) -> Announcement:
+        return Announcement(old, new, tuple(view.address for view in self.aware), self.epoch)
+
+
+def _reports_by_epoch(snapshot: Snapshot) -> _Reports:
+    views = [view for view in snapshot.monitoring_sentinels if view.master and view.current]
+    epoch = max((view.master.config_epoch for view in views if view.master), default=0)
+    aware = tuple(view for view in views if view.master and view.master.config_epoch == epoch)
+    unaware = tuple(view for view in views if view not in aware)
+    return _Reports(epoch, aware, unaware)
+
+
 def find_partial_announcement(snapshot: Snapshot) -> Announcement | None:
     """Find a newly promoted master that only some Sentinels report so far. Return ``None`` if there is none.
 
     This happens if a run was interrupted, or if a Sentinel was unreachable during the switchover.
     """
-    views = [view for view in snapshot.monitoring_sentinels if view.master and view.current]
-    epochs = {view.master.config_epoch for view in views if view.master}
-    if len(epochs) < 2:
+    reports = _reports_by_epoch(snapshot)
+    if not reports.unaware:
         return None
-    aware = [view for view in views if view.master and view.master.config_epoch == max(epochs)]
-    unaware = [view for view in views if view not in aware]
-    promoted, old = aware[0].current, unaware[0].current if unaware else None
-    if promoted is None or old is None or snapshot.same(promoted, old):
+    promoted, old = reports.aware[0].current, reports.unaware[0].current
+    if promoted is None or old is None:
         return None
-    if not all(snapshot.same(v.current, promoted) for v in aware) or not all(
-        snapshot.same(v.current, old) for v in unaware
-    ):
+    if snapshot.same(promoted, old):
         return None
-    new, former = snapshot.node(promoted), snapshot.node(old)
-    if new is None or not new.is_master or former is None or former.role is None:
+    if not reports.agree_on(snapshot, old=old, new=promoted):
         return None
-    if former.is_master or not snapshot.same(former.role.master, promoted):
+    promoted_node = snapshot.node(promoted)
+    if promoted_node is None or not promoted_node.is_master:
         return None
-    return Announcement(old, promoted, tuple(view.address for view in aware), max(epochs))
+    if not _follows(snapshot, old, promoted):
+        return None
+    return reports.as_announcement(old=old, new=promoted)
 
 
 def _announced_but_unpromoted_replica(snapshot: Snapshot, request: Request) -> Announcement | None:
@@ -223,29 +252,36 @@ def _announced_but_unpromoted_replica(snapshot: Snapshot, request: Request) -> A
     The sign is that this node and the old master are replicas of each other, and that a Sentinel already reports this
     node as the master.
     """
-    views = [view for view in snapshot.monitoring_sentinels if view.master and view.current]
-    epoch = max((view.master.config_epoch for view in views if view.master), default=0)
-    aware = [view for view in views if view.master and view.master.config_epoch == epoch]
-    reported = aware[0].current if aware else None
+    reports = _reports_by_epoch(snapshot)
+    reported = reports.aware[0].current if reports.aware else None
     old = _master_of_replica(snapshot, reported)
-    if (
-        reported is None
-        or old is None
-        or snapshot.same(reported, old)
-        or not snapshot.same(_master_of_replica(snapshot, old), reported)
-    ):
+    if reported is None or old is None:
         return None
-    if not all(snapshot.same(view.current, reported if view in aware else old) for view in views):
+    follows_itself = snapshot.same(reported, old)
+    if follows_itself or not _follows(snapshot, old, reported):
         return None
-    if any(
-        is_held(node) or has_restarted_as_replica(snapshot, node)
-        for node in map(snapshot.node, (reported, old))
-        if node is not None
-    ):
+    if not reports.agree_on(snapshot, old=old, new=reported):
         return None
-    if len(aware) == len(views) and not _was_most_recent_master(snapshot, request, old, reported):
+    if _is_held_or_restarted(snapshot, reported) or _is_held_or_restarted(snapshot, old):
         return None
-    return Announcement(old, reported, tuple(view.address for view in aware), epoch)
+    # If all Sentinels report one node, they do not show in which direction the switchover went.
+    is_unanimous = not reports.unaware
+    if is_unanimous and not _was_most_recent_master(snapshot, request, old, reported):
+        return None
+    return reports.as_announcement(old=old, new=reported)
+
+
+def _is_held_or_restarted(snapshot: Snapshot, address: Address) -> bool:
+    """Return whether a node is held, or has restarted as a replica. Either explains its role without a switchover."""
+    node = snapshot.node(address)
+    if node is None:
+        return False
+    return is_held(node) or has_restarted_as_replica(snapshot, node)
+
+
+def _follows(snapshot: Snapshot, replica: Address, master: Address) -> bool:
+    """Return whether the node at ``replica`` is known to be a replica of ``master``."""
+    return snapshot.same(_master_of_replica(snapshot, replica), master)
 
 
 def _master_of_replica(snapshot: Snapshot, address: Address | None) -> Address | None:
@@ -363,42 +399,32 @@ def plan_to_finish_move(
         RefusedError: ``expected_master`` is neither the old nor the new master, and the move does not satisfy
             ``target`` or ``avoid``.
     """
-    node = snapshot.node(old_master)
-    if node is None or not node.reachable or node.role is None or node.is_master or node.role.master is None:
+    demoted = snapshot.node(old_master)
+    if demoted is None or not demoted.reachable:
         return None
-    promoted = node_meant(snapshot, old_master, node.role.master)
+    followed = _master_of_replica(snapshot, old_master)
+    if followed is None:
+        return None
+    promoted = node_meant(snapshot, old_master, followed)
     candidate = snapshot.node(promoted)
-    if candidate is None or not candidate.reachable or is_foreign(snapshot, promoted) or is_held(candidate):
+    if candidate is None or not candidate.reachable:
         return None
-    followed = candidate.role.master if candidate.role is not None and not candidate.is_master else None
-    is_apart = followed is not None and not snapshot.same(node_meant(snapshot, promoted, followed), old_master)
-    if is_apart or has_restarted_as_replica(snapshot, node):
-        # Nobody has demoted it. Sentinel chooses the replica that has most of the data, which this run could not do
-        # better.
+    if is_foreign(snapshot, promoted) or is_held(candidate):
+        return None
+    if _follows_another_node(snapshot, promoted, old_master) or has_restarted_as_replica(snapshot, demoted):
+        # No switchover has demoted the old master. Sentinel chooses the replica that has most of the data, and this
+        # run could not choose better.
         return None
     _require_unfinished_move_matches_request(snapshot, request, old_master, promoted)
     if snapshot.same(promoted, old_master):
         return _plan_to_restore(snapshot, old_master, repairs)
-    shown = next((address for address in known_replicas(snapshot, ()) if snapshot.same(address, promoted)), promoted)
-    cause = "a failover under another master name" if other_names(snapshot) else "an interrupted run"
-    if node.was_never_followed:
-        cause = "a restart or a manual REPLICAOF"
-    leaders = eligible_leaders(snapshot, shown)
-    promoter = find_promoter(snapshot, request, shown, leaders, unsubscribed)
-    notes = [
+    shown = _as_listed(snapshot, promoted)
+    cause = _likely_cause_of_demotion(snapshot, demoted)
+    finishing_note = (
         f"the Sentinels report {old_master} as the master, but it is a replica of {shown}, perhaps after {cause};"
         f" the plan is to finish the switchover to {shown}"
-    ]
-    if candidate.is_master and request.promotion != PromotedBy.SENTINEL:
-        # That master takes writes. A failover for the sake of a script could promote a third node, and lose them.
-        promoter = choose_promoter(
-            snapshot, shown, [leader.address for leader in leaders], PromotedBy.MODULE, unsubscribed
-        )
-        if promoter.by == PromotedBy.MODULE and scripted_sentinels(snapshot):
-            notes.append(
-                f"{shown} is a master already; the run only announces it, so no Sentinel calls its"
-                " client-reconfig-script as leader"
-            )
+    )
+    promoter, script_notes = _promoter_to_finish(snapshot, request, shown, candidate.is_master, unsubscribed)
     return Plan(
         Action.FINISH,
         old_master,
@@ -410,10 +436,52 @@ def plan_to_finish_move(
         promotion_reason=promoter.reason,
         promoted=candidate.is_master,
         down_after_ms=snapshot.down_after_ms,
-        self_recovery_ms=self_recovery_within_ms(node, snapshot.down_after_ms),
+        self_recovery_ms=self_recovery_within_ms(demoted, snapshot.down_after_ms),
         repairs=repairs,
-        notes=tuple(notes),
+        notes=(finishing_note, *script_notes),
     )
+
+
+def _follows_another_node(snapshot: Snapshot, address: Address, old_master: Address) -> bool:
+    """Return whether the node at ``address`` is a replica of a node other than ``old_master``."""
+    followed = _master_of_replica(snapshot, address)
+    if followed is None:
+        return False
+    return not snapshot.same(node_meant(snapshot, address, followed), old_master)
+
+
+def _as_listed(snapshot: Snapshot, address: Address) -> Address:
+    """Return the address that a node has among the known replicas, or ``address`` if the node is not among them."""
+    return next((replica for replica in known_replicas(snapshot, ()) if snapshot.same(replica, address)), address)
+
+
+def _likely_cause_of_demotion(snapshot: Snapshot, demoted: NodeView) -> str:
+    cause = "a failover under another master name" if other_names(snapshot) else "an interrupted run"
+    return "a restart or a manual REPLICAOF" if demoted.was_never_followed else cause
+
+
+def _promoter_to_finish(
+    snapshot: Snapshot, request: Request, new_master: Address, is_promoted: bool, unsubscribed: Collection[Address]
+) -> tuple[Promoter, list[str]]:
+    """Decide who finishes the switchover. Also return a note if that leaves out a ``client-reconfig-script``.
+
+    Raises:
+        RefusedError: The caller wants the module to promote, and the module cannot.
+    """
+    leaders = eligible_leaders(snapshot, new_master)
+    promoter = find_promoter(snapshot, request, new_master, leaders, unsubscribed)
+    if not is_promoted or request.promotion == PromotedBy.SENTINEL:
+        return promoter, []
+    # The new master takes writes. A failover for the sake of a script could promote a third node, and lose them.
+    addresses = [leader.address for leader in leaders]
+    promoter = choose_promoter(snapshot, new_master, addresses, PromotedBy.MODULE, unsubscribed)
+    notes = []
+    if promoter.by == PromotedBy.MODULE and scripted_sentinels(snapshot):
+        notes.append(
+            f"{new_master} is a master already; the run only announces it, so no Sentinel calls its"
+            " client-reconfig-script as leader"
+        )
+    return promoter, notes
 
 
 def _plan_to_restore(snapshot: Snapshot, master: Address, repairs: tuple[Repair, ...]) -> Plan | None:
