@@ -44,9 +44,9 @@ def may_hide_publishers(snapshot: Snapshot, old_master: Address, counters: Refus
     node = snapshot.node(old_master)
     # The Sentinels use one channel.
     has_subscribers = any(
-        other_node.info.get("pubsub_channels", "0") not in ("0", "1")
-        or {other_node.info.get("pubsub_patterns", "0"), other_node.info.get("pubsubshard_channels", "0")} != {"0"}
-        for other_node in snapshot.nodes
+        view.info.get("pubsub_channels", "0") not in ("0", "1")
+        or {view.info.get("pubsub_patterns", "0"), view.info.get("pubsubshard_channels", "0")} != {"0"}
+        for view in snapshot.nodes
     )
     # While the node was a replica, it also counted the hellos of its master.
     hellos = 2 * most_hellos(len(snapshot.sentinels), (node.uptime_s or 0) if node else 0)

@@ -98,7 +98,7 @@ def client_groups(
     grouped: dict[tuple[str, str, str], list[ClientRow]] = {}
     for row in rows:
         grouped.setdefault(group_key(row), []).append(row)
-    ranked = sorted(grouped.items(), key=lambda item: (-len(item[1]), item[0]))
+    ranked = sorted(grouped.items(), key=lambda key_and_rows: (-len(key_and_rows[1]), key_and_rows[0]))
     groups = [
         _client_group(*key, members, _expected_errors(members, release, fence_refuses, has_proxy) if release else "")
         for key, members in ranked[:MAX_GROUPS]

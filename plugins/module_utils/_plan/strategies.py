@@ -448,7 +448,7 @@ def _require_acceptance(move: Move) -> None:
     if request.accept_loss or is_down(snapshot) or is_loading:
         return
     node, address = snapshot.node(snapshot.master_address), snapshot.master_address
-    heard_ms = min((v.master.last_ok_ping_ms for v in snapshot.monitoring_sentinels if v.master), default=0)
+    heard_ms = min((view.master.last_ok_ping_ms for view in snapshot.monitoring_sentinels if view.master), default=0)
     if node is not None and (node.reachable or node.error_code != "unreachable"):
         raise refuse(
             [

@@ -83,7 +83,9 @@ def choose_promoter(
 
 def scripted_sentinels(snapshot: Snapshot) -> list[Address]:
     """Return the Sentinels that have a ``client-reconfig-script`` for this master."""
-    return [v.address for v in snapshot.monitoring_sentinels if v.master and v.master.client_reconfig_script]
+    return [
+        view.address for view in snapshot.monitoring_sentinels if view.master and view.master.client_reconfig_script
+    ]
 
 
 def _closed(snapshot: Snapshot, candidate: Address, leader: Address, unsubscribed: Collection[Address]) -> str:

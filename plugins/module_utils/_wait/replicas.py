@@ -130,7 +130,7 @@ def replication_progress(snapshot: Snapshot, max_lag_bytes: int, excused: Collec
     ]
     followers: list[Follower] = []
     if address is not None:
-        pardoned = {snapshot.identity(one) for one in excused}
+        pardoned = {snapshot.identity(excused_node) for excused_node in excused}
         for node in own_nodes(snapshot):
             if not snapshot.same(node.address, address):
                 needs_operator = is_held_as_diverged(node) or successor_of_busy(snapshot, node) is not None
