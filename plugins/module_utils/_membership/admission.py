@@ -82,7 +82,7 @@ def risks(master: NodeView, node: NodeView) -> list[str]:
 
 
 def missing_modules(master: NodeView, node: NodeView, at_least: Weight) -> str:
-    """Say which of the master's modules ``node`` lacks, or return "". Those seen in use weigh ``CRITICAL``."""
+    """Say which of the master's modules ``node`` lacks, or return "". A module seen in use weighs ``CRITICAL``."""
     if master.profile is None or node.profile is None:
         return ""
     differences = compare_modules(Pair(master, node, master.profile, node.profile))

@@ -105,7 +105,7 @@ def _validate_options(job: Job, snapshots: Sequence[Snapshot], request: ReplaceR
         raise failure(
             "master_unknown", f"the option ports names {joined(unknown)}, which no reachable Sentinel monitors"
         )
-    # After a replacement nothing is on the old host. If nothing is on the new one either, a name is wrong.
+    # After a replacement no server is on the old host. If none is on the new host either, a host's name is wrong.
     if not any(snapshot.on_host(server, (old, new)) for snapshot in snapshots for server in snapshot.servers):
         raise failure("hosts_unknown", f"the Sentinels list no server on {old} or {new}")
     leaving = {job.pool.endpoint(view.address) for snapshot in snapshots for view in sentinels_on(snapshot, old)}

@@ -68,7 +68,8 @@ def _carry_out(run: Run, plan: Plan) -> None:
     node = run.snapshot.node(plan.old_master)
     if (plan.action != Action.NOTHING or plan.repairs) and node is not None and node.reachable and not is_loading(node):
         lock(run, plan)
-    # A failover with a timeout that an interrupted run has lowered would soon be given up.
+    # Repair the Sentinels first. With a timeout that an interrupted run has lowered, they would soon give up a
+    # failover.
     repair(run, [planned_repair for planned_repair in plan.repairs if planned_repair.on_sentinel])
     plan = replace(
         plan, repairs=tuple(planned_repair for planned_repair in plan.repairs if not planned_repair.on_sentinel)

@@ -307,8 +307,9 @@ def _more_harmful(
 ) -> tuple[list[Address], list[str]]:
     """Find the replicas that Sentinel could prefer to ``target``, although they would do more harm as the master.
 
-    Sentinel chooses whenever this host stalls. Return those that it can be kept from, and warnings about the others: a
-    priority that cannot be raised must not become a reason to refuse the switchover.
+    Sentinel chooses the replica whenever this host stalls. Return the replicas that Sentinel can be kept from choosing,
+    and a warning about each of the others. A priority that cannot be raised must not become a reason to refuse the
+    switchover.
     """
     chosen = compared[target.address]
     rivals = [

@@ -167,7 +167,7 @@ def _slow_rewrite(snapshot: Snapshot, plan: Plan) -> list[str]:
 def _failed_rewrites(master: NodeView | None, request: Request) -> list[str]:
     if not (request.rewrite_config and master and master.profile and master.profile.has_only_failed_rewrites):
         return []
-    # The check config_file tells of a node without a file.
+    # A node without a configuration file is already reported by the check config_file.
     return [] if lacks_config_file(master) else [f"so far, every CONFIG REWRITE on {master.address} has failed"]
 
 
@@ -233,10 +233,10 @@ def _plan_to_stay(
 
     Raises:
         RefusedError: The master is not the one that the caller expects, no server is on a host to avoid, or the target
-            is the master and is on one.
+            is the master and is on a host to avoid.
     """
     if request.target is not None and snapshot.same(request.target, old_master):
-        # After a green run, the caller takes the hosts to avoid down.
+        # After a successful run, the caller shuts down the hosts in ``avoid``.
         require_target_not_avoided(snapshot, request, old_master)
         return Plan(Action.NOTHING, old_master, repairs=repairs, notes=(*notes, f"{old_master} is already the master"))
     if request.expected_master is not None and not snapshot.same(request.expected_master, old_master):

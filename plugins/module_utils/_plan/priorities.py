@@ -129,7 +129,7 @@ def without_lagging(plan: Plan, lagging: Collection[Address]) -> Plan:
     """
     priorities = dict(plan.priorities)
     target_priority = priorities[plan.replica_to_promote]
-    # Raising the priority of a candidate was only a precaution. Now that it lags, that may be a must.
+    # Raising the priority of a candidate was only a precaution. Now that the candidate lags, it may be required.
     kept = [
         override
         for override in plan.priority_overrides
@@ -152,7 +152,10 @@ def without_lagging(plan: Plan, lagging: Collection[Address]) -> Plan:
 
 
 def with_rejoined(plan: Plan, rejoined: Mapping[Address, int]) -> Plan:
-    """Return ``plan`` with further candidates, each given with its priority, which is raised if it must be."""
+    """Return ``plan`` with the ``rejoined`` replicas as further candidates.
+
+    ``rejoined`` maps each replica to its priority. The plan raises these priorities, unless any candidate will do.
+    """
     return replace(
         plan,
         other_candidates=(*plan.other_candidates, *rejoined),

@@ -58,16 +58,16 @@ def best_suited(
     able = [replica for replica in eligible if not obstacles(request, compared[replica.address])]
     if not able:
         return [], ()
-    # Without a master every link is down. That does not show which replicas will follow, and must not outweigh their
-    # data.
+    # Without a master every link is down. The links then do not show which replicas will follow the new master, so they
+    # must not outweigh the replicas' data.
     takes_writes = [
         replica for replica in able if not too_few_after(snapshot, replica.address) or _is_master_gone(snapshot)
     ] or able
     suited, notes = _suited_by_data(snapshot, request, takes_writes, compared)
     suited = [replica for replica in suited if not may_lack_aof(snapshot, replica.address)] or suited
     first = compared[suited[0].address]
-    # Slight differences decide only between equals. A replica that cannot be asked has none that are known, which is no
-    # merit.
+    # Slight differences from the master decide only between equals. A replica that cannot be asked has no known
+    # differences, but must not rank higher for that.
     unlike = {
         replica: (compared[replica.address].made != first.made, len(compared[replica.address].differences))
         for replica in suited

@@ -113,8 +113,7 @@ def plan_to_join(snapshot: Snapshot, request: Request) -> Plan | None:
     if not leading or leading[0].master is None:
         return None
     view, entry = leading[0], leading[0].master
-    # An interrupted run may have begun at the master that the caller expects, and may have moved the master on from
-    # there.
+    # An interrupted run may have begun at the expected master, and may have moved the master since.
     if not _running_failover_matches_request(snapshot, request, entry.address, view.current) and not begun_by_a_run(
         snapshot
     ):
@@ -285,7 +284,7 @@ def _follows(snapshot: Snapshot, replica: Address, master: Address) -> bool:
 
 
 def _master_of_replica(snapshot: Snapshot, address: Address | None) -> Address | None:
-    """Return the node that a replica follows.
+    """Return the node that the replica at ``address`` follows.
 
     The value is ``None`` for a master, and for a node that does not answer.
     """
@@ -296,8 +295,8 @@ def _master_of_replica(snapshot: Snapshot, address: Address | None) -> Address |
 def _was_most_recent_master(snapshot: Snapshot, request: Request, old: Address, reported: Address) -> bool:
     """Return whether ``old`` was master more recently than ``reported``, when the two are replicas of each other.
 
-    The one that the other replicas point to was the last master. Without other replicas, the user's options decide. A
-    wrong answer loses no data: neither node is promoted before it has caught up with the other.
+    The node that the other replicas follow was the last master. If they follow neither node, the user's options decide.
+    A wrong answer loses no data: neither node is promoted before it has caught up with the other.
     """
     followed = [_master_of_replica(snapshot, replica) for replica in known_replicas(snapshot, (old, reported))]
     if any(snapshot.same(master, old) or snapshot.same(master, reported) for master in followed):
@@ -487,7 +486,8 @@ def _promoter_to_finish(
 def _plan_to_restore(snapshot: Snapshot, master: Address, repairs: tuple[Repair, ...]) -> Plan | None:
     """Plan to make a master that follows itself the master again, without a failover.
 
-    Return ``None`` if a replica is ahead of it, as after a restart. Sentinel then promotes a node that has more data.
+    Return ``None`` if a replica is ahead of that master, as after a restart. Sentinel then promotes a node that has
+    more data.
     """
     others, node = known_replicas(snapshot, (master,)), snapshot.node(master)
     offsets = [replica.replication.offset for replica in map(snapshot.node, others) if replica and replica.replication]

@@ -179,7 +179,7 @@ class Recovery:
         pool, silent = self.job.pool, self.advice.members.silent
         if not silent:
             return False
-        # A Sentinel that the announcement has reset no longer lists them.
+        # A Sentinel that the announcement has reset no longer lists the unreachable nodes.
         request = replace(self._request, nodes=(*self._request.nodes, *(node.address for node in silent)))
         masters = {
             pool.endpoint(member.address): member

@@ -146,7 +146,7 @@ class Triage:
             return assess_outage(snapshot)
         if choice.master.is_master and is_reported(snapshot, choice.master):
             return None
-        # A node vouches for the chosen one if that has all its writes. An empty node has none to vouch with.
+        # Another node vouches for the chosen node if the chosen node has all its writes. An empty node cannot vouch.
         covered = [node for node in choice.others if has_data(node) and self.evidence.covers(choice.master, node)]
         nodes = [choice.master, *covered]
         return assess_outage(

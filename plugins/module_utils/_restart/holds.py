@@ -31,9 +31,9 @@ _POLL_S = 0.2
 
 
 def save(client: Client, timeout_s: float) -> dict[str, Any]:
-    """Let a held node write its dump file. Return what finds that file on its host, or the ``fault``.
+    """Let a held node write its dump file. Return the facts that identify this file on its host, or the ``fault``.
 
-    Return nothing unless the node shows a hold. One that does not answer may never have had one.
+    Return nothing unless the node shows a hold. A node that does not answer may never have been held.
     """
     if not _shows_hold(client):
         return {}

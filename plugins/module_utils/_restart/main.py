@@ -67,7 +67,8 @@ def begin_watch(
 ) -> dict[str, Any]:
     """Start to watch the ``nodes`` of each master.
 
-    Do not if one is a master, if one is in ``gated`` and endangered by clients, or unless ``run`` alone has the lock.
+    No watch starts if one of these nodes is a master, or if clients endanger a node in ``gated``. Nor does one start
+    unless ``run`` alone has the lock.
     """
     if found := endangered(pool, *(list(map(parse_address, addresses)) for addresses in (gated, unsaved, roleless))):
         return {"watcher_file": "", "endangered": {str(node): clients for node, clients in found.items()}}
@@ -111,7 +112,7 @@ def end_watch(
         missed = [parse_address(node) for node in master_nodes if returns.get(node) == Return.UNSEEN]
         for watcher in _watchers(pool, snapshots[name], map(str, second_masters(snapshots[name], missed)), rewrite):
             with closing(watcher.pool):
-                # Its statistics say nothing about an earlier restart, so it stays unseen at best.
+                # The node's statistics say nothing about an earlier restart, so its return stays unseen at best.
                 found, is_changed = max(Return.UNSEEN, watcher.end_second_master(), key=list(Return).index), True
                 returns[str(watcher.node.address)] = found
     result = {"returns": {node: str(how_returned) for node, how_returned in returns.items()}, "changed": is_changed}
@@ -124,7 +125,7 @@ def end_watch(
 
 
 def save_held(pool: ConnectionPool, timeout_s: float, file: str, known: Sequence[str]) -> dict[str, Any]:
-    """Let each node save its data that the watcher of ``file`` has held, or that is ``known`` from a wait.
+    """Let held nodes save their data: the nodes that the watcher of ``file`` has held, and those ``known`` from a wait.
 
     Other holds may be those of a ``recover``, which an operator can run meanwhile.
     """
@@ -209,8 +210,9 @@ def _start(watchers: Sequence[Watcher], run: Run) -> str:
 def _wait_while_needed(watchers: Sequence[Watcher], before: Sequence[str], file: Path, run: Run) -> None:
     """Return when the run has deleted ``file``, or has ended and needs the watchers no longer.
 
-    While the run lives, a node that is back may restart again, as after an upgrade and then a reboot. Its lock shows
-    that it lives. After that the watchers end when the nodes are back, another run takes over, or after a timeout.
+    While the run lives, a node that is back may restart again, as after an upgrade and then a reboot. The run's lock
+    shows that the run lives. Once the run has ended, the watchers end when the nodes are back, when another run takes
+    over, or after a timeout.
     """
     with closing(watchers[0].pool.another()) as pool:
         runs: set[str] = set()
@@ -235,7 +237,10 @@ def _has_sentinel(pool: ConnectionPool) -> bool:
 
 
 def _read(path: str, run_ids: Mapping[str, str]) -> dict[str, Return]:
-    """Return the worst return of each node. ``run_ids`` has the present processes of those to wait a moment for."""
+    """Return the worst way in which each node has come back, as the watchers' file tells.
+
+    ``run_ids`` maps nodes to their present run ids. Wait a moment for the file to have a line for each of them.
+    """
     rows: list[list[str]] = []
     # The file is missing if the watchers have ended, or if they ran on another delegate.
     with suppress(OSError):

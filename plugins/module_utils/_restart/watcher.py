@@ -153,7 +153,7 @@ class Watcher:
         self.node = replace(self.node, run_id=info["run_id"])
         if is_new and is_master:
             return self.end_second_master()
-        # A switchover needs its own pause of the master, and lifts ours with it.
+        # A switchover needs its own pause of the master. When it lifts that pause, it lifts ours too.
         self._send([] if is_master and self.node.write_pause and self._has_switchover() else self._unfence())
         was_master = CHANGES_OF_ROLE & parse_commands(answers[0][-1])
         if not is_new:

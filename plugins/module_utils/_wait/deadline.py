@@ -73,14 +73,14 @@ class Deadline:
         anew = self._follow_attempts(now_s, result.get(ATTEMPTS, {}))
         advice = [line for line in self._advice if self._is_due(line, "advice", now_s, ADVICE_INTERVAL_S)]
         lines = [f"{self.waited_s(now_s):7.1f} s  {line}" for line in (*self._lines(now_s, result), *advice)]
-        # A running resync may be the one that succeeds. Only the next one shows that it was no progress.
+        # A running resync may still succeed. Only the start of the next resync shows that it was no progress.
         others = [
             part.strip() for part in result["mark"].split("|") if self._repeating.isdisjoint(re.split("[ ,]", part))
         ]
         is_overdue = self._still_s("others", others, now_s) >= self._stall_timeout_s
         is_in_vain = is_overdue and bool(anew & self._on_last_try)
         has_stalled = self._still_s("all", result["mark"], now_s) >= self._stall_timeout_s or is_in_vain
-        # A remedy cannot save a resync that the master has already dropped, so each replica gets one more.
+        # A remedy cannot save a resync that the master has already dropped, so each replica gets one more resync.
         self._on_last_try = self._on_last_try | anew if is_overdue else set()
         if result["settled"]:
             return Verdict.SETTLED, lines

@@ -149,8 +149,9 @@ def replication_progress(snapshot: Snapshot, max_lag_bytes: int, excused: Collec
 def attempts(snapshot: Snapshot, awaited: Iterable[Address]) -> dict[str, Any]:
     """Return a sample of each awaited replica without a link, which a wait compares with its earlier ones.
 
-    In a full resync it is: the master's full resyncs so far, those running, whether the replica loads, and its bytes.
-    If the master does not serve the replica, it is the error of a test login, so far ``""``. Otherwise it is ``[]``.
+    In a full resync, the sample has four numbers: the master's full resyncs so far, the resyncs that are running,
+    whether the replica loads, and the bytes that it has received. If the master does not serve the replica, the sample
+    is ``""``, which stands for the error of a later test login. Otherwise the sample is ``[]``.
     """
     master = snapshot.node(snapshot.master_address)
     if master is None or master.replication is None:

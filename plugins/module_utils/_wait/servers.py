@@ -179,9 +179,10 @@ def _unseen_by(snapshot: Snapshot, view: SentinelView, expected: Expected) -> li
 
 
 def _is_current(snapshot: Snapshot, entry: PeerEntry) -> bool:
-    """Return whether a peer's entry is about the Sentinel that now runs there. One whose file was reset has a new id.
+    """Return whether a peer's entry is about the Sentinel that now runs at its address.
 
-    Redis 6.0 does not tell its id, so there the entry must have had a hello since that Sentinel started.
+    A Sentinel whose file was reset has a new id. Redis 6.0 does not tell the id, so with that version the entry must
+    have had a hello since the Sentinel started.
     """
     view = next(
         (

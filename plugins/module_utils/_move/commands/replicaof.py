@@ -145,7 +145,7 @@ def unsafe_to_repoint(
     )
     old = known.get(plan.old_master)
     if old is not None and old.is_master and run.record.demoted_first:
-        # It was ours a moment ago. After a restart without its data it has another replid.
+        # The old master was ours a moment ago, even if a restart without its data has given it another replid.
         found[plan.old_master] = _why_it_may_have_the_last_copy(run, plan, master)
     if any(state.is_master for state in known.values()):
         named = [reply.reported for reply in poll_sentinels(run).replies.values()]

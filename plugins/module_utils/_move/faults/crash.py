@@ -51,7 +51,7 @@ def check_for_crash(run: Run, plan: Plan, checks: TriggerChecks, run_id: str | S
 def message_to_nodes(
     run: Run, plan: Plan, checks: TriggerChecks, once: bool = False
 ) -> dict[Address, Message[str | None]]:
-    """Return the message that goes out with one to the leader: usually, it asks for the replica's ``run_id``.
+    """Return the message that a node gets while the leader gets its own. Usually it asks for the replica's ``run_id``.
 
     After a sign of a crash, a new connection to the replica would delay the hello. The old master is then made to
     follow itself instead, so that it cannot copy an empty node. After a false alarm, the step ``settle`` repoints it.

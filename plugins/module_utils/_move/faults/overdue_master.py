@@ -23,7 +23,10 @@ from ..values import SentinelPoll
 
 
 def is_overdue(run: Run, poll: SentinelPoll) -> bool:
-    """Return whether a quorum may call the master down before it sees a promotion now. Silent Sentinels may agree."""
+    """Return whether a quorum may call the master down before the Sentinels would see a promotion that is sent now.
+
+    A Sentinel that does not answer counts towards that quorum.
+    """
     entries, age_ms = [reply.entry for reply in poll.replies.values()], 1000 * (run.clock.now_s() - poll.sent_at_s)
     calm = sum(not entry.may_soon_be_down(age_ms) for entry in entries)
     return any(entry.may_soon_be_down(age_ms) and 1 + entry.known_peers - calm >= entry.quorum for entry in entries)

@@ -32,13 +32,13 @@ def notice_second_master(run: Run, master: Address, poll: SentinelPoll) -> None:
     # If this run finishes an interrupted one, writes had stopped before this run received its first event.
     since_s = record.fenced_at_s or 0.0
     named = [reply.reported for reply in poll.replies.values()]
-    # A leader whose failover another one ends has ordered a promotion, and never reports it as done.
+    # If another failover ends a leader's own, that leader never reports as done the promotion that it has ordered.
     for channel in ("+failover-state-wait-promotion", "+promoted-slave", "+switch-master"):
         events = run.timeline.events(since_s, channel, run.request.master_name)
         never_promoted = run.announced_not_promoted if channel == "+switch-master" else None
         named += [event.instance for _sentinel, event in events if not run.same_now(event.instance, never_promoted)]
     others = [node for node in named if is_third_master(run, node, master)]
-    # Sentinel does this only to a node that was a second master. That may be the old master, too.
+    # Sentinel converts only a node that was a second master. The old master may be such a node, too.
     converted = run.timeline.events(since_s, "+convert-to-slave", run.request.master_name)
     others += [event.instance for _sentinel, event in converted]
     other = next(filter(None, others), None)

@@ -173,8 +173,8 @@ def _winner(run: Run, plan: Plan, poll: SentinelPoll) -> Address | None:
     roles = [(name, role(run, name)) for name in named]
     if master := next((name for name, node_role in roles if node_role == "master"), None):
         return master
-    # A named node that cannot be asked from here is the master if no Sentinel says otherwise. One that is a replica was
-    # demoted by a second failover.
+    # A reported node that cannot be asked from here is the master if no Sentinel says otherwise. A reported node that
+    # is a replica was demoted by a second failover.
     agreed = bool(named) and len(named) == len(poll.replies) and all(run.same_now(named[0], name) for name in named)
     nobody_else = all(node_role is None for _name, node_role in roles) or not (poll.unreachable or poll.undecided())
     return named[0] if agreed and nobody_else else None

@@ -53,8 +53,8 @@ def reserve_ahead(run: Run, plan: Plan, leader: Address, poll: SentinelPoll) -> 
 def spare_epoch(run: Run, leader: Address) -> int | None:
     """Return an epoch that ``leader`` is unlikely to exceed, or ``None`` if there is time to wait for the real one.
 
-    All masters share the counter, so the next epoch follows the highest of theirs. The leader takes one more if it has
-    heard of a reservation, by this run or the previous one.
+    All masters share one counter of epochs, so the next epoch follows the highest epoch of any master. The leader takes
+    one more epoch if it has heard of a reservation, by this run or the previous run.
     """
     if not run.round_trips.is_distant:
         return None

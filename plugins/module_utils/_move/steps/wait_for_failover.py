@@ -33,8 +33,8 @@ def wait_for_failover(run: Run, plan: Plan) -> Address | None:
 def _agreed_master(run: Run, plan: Plan) -> Address | None:
     for wait in run.polling_loop(JOIN_POLL_S, run.request.timeout_s, strict=True):
         poll = poll_sentinels(run)
-        # An identity is an address as this host reaches it. It only serves to compare: no server and no result may get
-        # it.
+        # An identity is the address at which this host reaches a node. Identities only serve to compare nodes, and must
+        # not be sent to a server or put into a result.
         names = {
             run.snapshot.identity(reply.reported) if reply.reported else None: reply.reported
             for reply in poll.replies.values()

@@ -106,8 +106,8 @@ def by_module(
 def _stand_in(run: Run, plan: Plan, demotion: Demotion, leader: Address) -> Address | None:
     """Return the best other replica that has every write, to take the place of one that seems to have crashed.
 
-    Without one, the hello names the crashed replica, and is withdrawn. That is the worse way, because clients write to
-    that node meanwhile if it has restarted as a master.
+    Without such a replica, the hello names the crashed replica, and is then withdrawn. That is worse: if the crashed
+    replica has restarted as a master, clients write to it meanwhile.
     """
     if demotion.candidate_is_master:
         return None
