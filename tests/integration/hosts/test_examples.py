@@ -165,8 +165,9 @@ class TestPlain(Chores):
 
     def test_configure_play_stops_at_node_that_cannot_start_and_corrected_rerun_finishes(self, site):
         with site.writer():
-            site.want(unixsocket="/missing/socket")
-            assert "Failed opening Unix socket" in site.play("configure.yml", 2)
+            # No check sees this mistake before the restart.
+            site.want(bind="192.0.2.99")
+            assert "Cannot assign requested address" in site.play("configure.yml", 2)
             assert sum(not site.info(host) for host in site.nodes) == 1
             before = site.processes()
             site.want()
@@ -196,7 +197,8 @@ class TestPlain(Chores):
 
         (old,) = site.masters()
         with site.writer():
-            site.want(maxmemory="9gb")
+            # A higher maxmemory alone would need no restart.
+            site.want(maxmemory="9gb", databases=17)
             site.interrupt("configure.yml", lambda: hosts_with(9) == 2)
             site.want(maxmemory="2gb")
             site.interrupt("configure.yml", lambda: site.masters() not in ([old], []))

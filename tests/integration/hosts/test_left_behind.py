@@ -28,7 +28,9 @@ def test_run_that_resumes_after_a_typo_starts_the_bound_unit_and_restores_the_re
         clean = site.b.read(FILE)
         site.b.run(f"echo 'maxmemory 2gigs' >>{FILE}")
         (site.project / "pause.yml").write_text("- {ansible.builtin.command: systemctl stop paused, become: true}")
-        stopped = roll(site, "restart", rolling_before_tasks=str(site.project / "pause.yml"), **ONLY_B)
+        stopped = roll(
+            site, "restart", waivers="broken_config", rolling_before_tasks=str(site.project / "pause.yml"), **ONLY_B
+        )
         assert ("two lines" in stopped.message, "# redis_ha" in site.b.read(FILE)) == (True, True), stopped.stdout
         site.b.run(f"sed -i /2gigs/d {FILE}; systemctl reset-failed")
         resumed = roll(site, "restart", **ONLY_B)

@@ -23,7 +23,8 @@ def site(workspace):
 def test_bad_line_is_told_once_without_its_secret_and_the_mended_run_resumes(site):
     site.b.run("echo 'requirepass never-given too-many' >>/etc/redis/redis.conf")
     number = site.b.run("wc -l </etc/redis/redis.conf")
-    stopped = site.run(ROLLING, {"rolling_maintenance_tasks": "restart", "rolling_cordon": True, **ONLY_B}, verbosity=3)
+    given = {"rolling_maintenance_tasks": "restart", "rolling_cordon": True, "waivers": "broken_config", **ONLY_B}
+    stopped = site.run(ROLLING, given, verbosity=3)
     assert f"{site.b.address}:6379 is down: redis-server has failed" in stopped.message, stopped.stdout
     assert "that line sets requirepass\n    wrong number of arguments" in stopped.message
     assert abs(int(stopped.message.split("at line ")[1].split()[0]) - int(number)) <= 1
