@@ -50,7 +50,7 @@ def listed(differences: Iterable[Difference]) -> str:
 
 
 def _of_users(differences: Iterable[Difference]) -> str:
-    return f". {HOW_TO_SAVE_A_USER}" if any(is_of_user(it.name) for it in differences) else ""
+    return f". {HOW_TO_SAVE_A_USER}" if any(is_of_user(difference.name) for difference in differences) else ""
 
 
 def restart_lines(answers: Iterable[Answer], applied: Mapping[str, Collection[Difference]]) -> list[str]:
@@ -69,16 +69,22 @@ def restart_lines(answers: Iterable[Answer], applied: Mapping[str, Collection[Di
 
 
 def _of_host(comparisons: Sequence[Comparison]) -> Iterator[str]:
-    found = [it for comparison in comparisons for it in comparison.differences]
-    if changed := [it for it in found if it.kind != OVERRIDDEN]:
-        is_sure = all(it.has_command_line for it in comparisons if it.differences and not it.is_sentinel)
+    found = [difference for comparison in comparisons for difference in comparison.differences]
+    if changed := [difference for difference in found if difference.kind != OVERRIDDEN]:
+        is_sure = all(
+            comparison.has_command_line
+            for comparison in comparisons
+            if comparison.differences and not comparison.is_sentinel
+        )
         proviso = "" if is_sure else _PROVISO
-        unsaved = [it for it in changed if it.kind in _KINDS]
+        unsaved = [difference for difference in changed if difference.kind in _KINDS]
         advice = f". To keep an unsaved value, first put it into redis.conf{_of_users(unsaved)}" if unsaved else ""
         yield f"a restart will change {listed(changed)}{proviso}{advice}"
-    if names := dict.fromkeys(it.name for it in found if it.kind == OVERRIDDEN):
+    if names := dict.fromkeys(difference.name for difference in found if difference.kind == OVERRIDDEN):
         yield f"the command line overrides {abridged(names)}, so the value in redis.conf has no effect"
-    for fault in dict.fromkeys(it.fault for it in comparisons if it.fault and not it.is_sentinel):
+    for fault in dict.fromkeys(
+        comparison.fault for comparison in comparisons if comparison.fault and not comparison.is_sentinel
+    ):
         yield f"the run cannot tell what a restart will change, because {fault}"
 
 
@@ -98,7 +104,9 @@ def ignored_passwords(answers: Iterable[Answer]) -> list[str]:
 def erased_sentinel_edits(answers: Iterable[Answer]) -> Iterator[str]:
     """Name the pending edits of the Sentinels on hosts that are not maintained, which a switchover erases."""
     for answer in answers:
-        if edits := [it for server in answer.comparisons.values() if server.is_sentinel for it in server.differences]:
+        if edits := [
+            edit for server in answer.comparisons.values() if server.is_sentinel for edit in server.differences
+        ]:
             yield f"{answer.item.host}: the next switchover or failover erases {listed(edits)} from sentinel.conf. Use SENTINEL SET"
 
 
@@ -108,12 +116,14 @@ def only_in_memory(file: str, comparison: Comparison) -> Iterator[str]:
         yield f"the run has saved no value from CONFIG SET or ACL SETUSER in {file}, and cannot name any, because {comparison.fault}"
     for is_in_aclfile, command, place in ((False, "CONFIG REWRITE", file), (True, "ACL SAVE", "its aclfile")):
         found = [
-            it for it in comparison.differences if is_in_aclfile == (comparison.has_aclfile and is_of_user(it.name))
+            difference
+            for difference in comparison.differences
+            if is_in_aclfile == (comparison.has_aclfile and is_of_user(difference.name))
         ]
-        if not (dropped := [it for it in found if it.kind in _KINDS]):
+        if not (dropped := [difference for difference in found if difference.kind in _KINDS]):
             continue
         remedy = f"To keep the running values, put them into that file{_of_users(dropped)}"
-        if (is_in_aclfile or comparison.may_rewrite) and all(it.kind != PENDING for it in found):
+        if (is_in_aclfile or comparison.may_rewrite) and all(difference.kind != PENDING for difference in found):
             remedy = f"{remedy}. If nobody has edited the file, {command} on the node saves them"
         proviso = "" if is_in_aclfile or comparison.has_command_line else _PROVISO
         yield f"the node differs from {place}, so a restart will change {listed(dropped)}{proviso}. {remedy}."

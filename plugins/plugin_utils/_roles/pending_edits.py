@@ -135,7 +135,10 @@ class Comparison:
 
     @property
     def turns_on_aof(self) -> bool:
-        return any((it.name, it.saved) == ("appendonly", "yes") and it.kind != OVERRIDDEN for it in self.differences)
+        return any(
+            (difference.name, difference.saved) == ("appendonly", "yes") and difference.kind != OVERRIDDEN
+            for difference in self.differences
+        )
 
 
 @dataclass(frozen=True)
@@ -173,7 +176,7 @@ class Answer:
     @property
     def failure(self) -> str:
         lines = f"{self.stdout}\n{self.stderr}".splitlines()
-        said = " ".join(it for it in lines if it.partition(" ")[0] not in Files.__annotations__)
+        said = " ".join(line for line in lines if line.partition(" ")[0] not in Files.__annotations__)
         if "No space left on device" in said:
             said += ". Free some space on the disk that has that file"
         return "" if self.rc == 0 else " ".join(said.split()) or self.msg.strip() or NOT_KNOWN_WHY
@@ -216,4 +219,4 @@ def script_arguments(actions: Mapping[NodeFile, str]) -> dict[str, list[str]]:
 
 def failures(answers: Iterable[Answer]) -> str:
     """Say which files could not be copied or restored."""
-    return "; ".join(f"{it.item.host}: {it.failure}" for it in answers if it.failure)
+    return "; ".join(f"{answer.item.host}: {answer.failure}" for answer in answers if answer.failure)

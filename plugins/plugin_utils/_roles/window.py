@@ -408,7 +408,10 @@ def is_lossless(verdict: Verdict) -> bool | None:
 def run_keys(window: Window, master_names: Iterable[str]) -> dict[str, Any]:
     """Return the further keys of the history's entry for a whole run: its masters, and what it did on the hosts."""
     names = [*master_names, *(move.name for move in (*window.recorded, *window.moves))]
-    versions = {it.address: {"before": it.old_version or None, "after": it.version or None} for it in window.servers}
+    versions = {
+        server.address: {"before": server.old_version or None, "after": server.version or None}
+        for server in window.servers
+    }
     of_hosts = {"hosts": list(window.done), "versions": versions, "packages": dict(window.installed)}
     of_hosts |= {"down_servers": list(window.down_servers), "settings": dict(window.settings)}
     return {"master_names": list(dict.fromkeys(filter(None, names))), **(of_hosts if window.maintenance else {})}
@@ -429,12 +432,12 @@ def verdict_lines(verdict: Verdict, with_masters: bool = True) -> list[str]:
     """
     shown = [move for move in verdict.moves if with_masters or move.interrupted]
     failure = verdict.window.failure
-    shown = [it for it in by_cause(shown) if not (it.is_plain_refusal and failure_texts([it])[0] in failure)]
+    shown = [move for move in by_cause(shown) if not (move.is_plain_refusal and failure_texts([move])[0] in failure)]
     rows = [line for move in shown for line in master_lines(replace(move, planned_master=move.destination))]
     # A rolling maintenance has too many facts for one line.
     is_rolling = verdict.window.hosts or verdict.window.skipped or verdict.window.settings
     facts = verdict.sentences if is_rolling else [verdict.headline]
-    facts = [it.replace(_reason(verdict.window), "").strip() if failure else it for it in facts]
+    facts = [fact.replace(_reason(verdict.window), "").strip() if failure else fact for fact in facts]
     return [*rows, *filter(None, facts), *(labelled("note", note) for note in shared_notes(verdict.moves))]
 
 
@@ -445,7 +448,10 @@ def failed_outcome(verdict: Verdict, description: Result) -> str:
         return ""
     outcome = description["result"]["outcome"] if window.role == "failover" else verdict.outcome
     sources = (description.get("failure"), description.get("artifact"), *description.get("results", ()))
-    found = [*(it.get("error") for it in sources if isinstance(it, Mapping)), *(move.error for move in window.moves)]
+    found = [
+        *(source.get("error") for source in sources if isinstance(source, Mapping)),
+        *(move.error for move in window.moves),
+    ]
     # The failure may be that of a user's hook, in whose result ``error`` can be anything.
     known = {row.code for row in ERRORS.values()}
     codes = list(dict.fromkeys(code for code in map(str, found) if code in known))

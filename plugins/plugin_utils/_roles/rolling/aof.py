@@ -87,7 +87,7 @@ def unfinished_files(topology: Topology, plan: Takedown, complete: Collection[st
         if any(row.address == view.master for row in stopping):
             others = [row for row in nodes if row not in stopping and row.in_sync and row.replication.priority != 0]
             heirs = [row for row in others if row.address == plan.targets.get(name)] or others
-            found += [row.address for row in heirs if all(it in writing for it in heirs)]
+            found += [row.address for row in heirs if all(heir in writing for heir in heirs)]
     return found
 
 

@@ -103,12 +103,14 @@ def plan_takedown(
     unfit = {blocker.address for blocker in read_blockers(prechecks, batch.waivers)}
     chosen = targets(groups, hosts, (*record.done, *record.skipped), unfit)
     moves = (
-        intent(it.name, it.master, batch.began_at, chosen.get(it.name, ""), masters[it.name].server_versions)
-        for it in leaving
+        intent(
+            group.name, group.master, batch.began_at, chosen.get(group.name, ""), masters[group.name].server_versions
+        )
+        for group in leaving
     )
     obstacle = takedown_refusal(with_stopped_sentinels(groups, record.in_hand), hosts, batch.min_replicas)
     return Takedown(
-        refusal=obstacle or next((it.reason for it in prechecks if "checks" not in it.raw), ""),
+        refusal=obstacle or next((health.reason for health in prechecks if "checks" not in health.raw), ""),
         leave=tuple(sorted({host_part(node.address) for group in groups for node in group.on(hosts)})),
         avoid=tuple(sorted({host_part(node.address) for group in groups for node in group.possibly_on(hosts)})),
         obstacles=tuple(shared_machine_obstacles(groups, hosts)),

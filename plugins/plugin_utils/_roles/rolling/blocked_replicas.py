@@ -70,7 +70,7 @@ def hidden_losses(
     """Return a refusal for each replica on ``hosts`` that has skipped writes, because a restart would hide that."""
     nodes = {node.address for group in groups for node in group.on(hosts)}
     rows = (parse(Blocker, row) for result in health for row in result.raw.get("skipped_writes") or ())
-    return [_describe([it]) for it in rows if it.address in nodes and it.error not in waivers]
+    return [_describe([blocker]) for blocker in rows if blocker.address in nodes and blocker.error not in waivers]
 
 
 def plan_repairs(
@@ -83,14 +83,14 @@ def plan_repairs(
     repairs, by_name = [], {result.item: result for result in health}
     for group in (group for group in groups if group.name in by_name):
         nodes = {node.address: node.host for node in group.on(hosts) if not group.master_on([node.host])}
-        blockers = [it for it in read_blockers([by_name[group.name]], waivers) if it.address in nodes]
-        checks = (FIT_REPLICAS, *(it.error for it in blockers))
+        blockers = [blocker for blocker in read_blockers([by_name[group.name]], waivers) if blocker.address in nodes]
+        checks = (FIT_REPLICAS, *(blocker.error for blocker in blockers))
         if blockers and any(check.name in checks for check in by_name[group.name].unwaived(waivers)):
             warning = (
                 f"Warning: no replica of {group.name} can take over: {_describe(blockers)} The hosts of these "
                 "replicas are maintained first, and the master moves only if a replica can take over by then."
             )
-            repairs.append(Repair(group, tuple(nodes[it.address] for it in blockers), checks, warning))
+            repairs.append(Repair(group, tuple(nodes[blocker.address] for blocker in blockers), checks, warning))
     return repairs
 
 
@@ -122,18 +122,18 @@ def judge_batch(
     a warning. So do the ``first_masters`` if no switchover is left, because nobody has seen them as replicas before.
     Nothing else excuses the nodes that are ``dropping`` values which may be unsaved, because nobody has meant that.
     """
-    blocked = {it.address for it in blockers}
+    blocked = {blocker.address for blocker in blockers}
     failures, warnings = [], []
     for group in groups:
-        own = [it for node in group.on(batch) for it in blockers if it.address == node.address]
+        own = [blocker for node in group.on(batch) for blocker in blockers if blocker.address == node.address]
         if not own:
             continue
         text = f"a replica of {group.name} cannot take over: {_describe(own)}"
         has_spare = any(node.address not in (*blocked, group.master) for node in group.candidates(later_hosts))
         excused = (*tolerated, *(() if group.master_on(later_hosts) else first_masters))
-        if any(it.address in dropping and it.address not in tolerated for it in own):
+        if any(blocker.address in dropping and blocker.address not in tolerated for blocker in own):
             failures.append(f"{text} Its restart may have dropped unsaved values, which each node needs in its files.")
-        elif has_spare or all(it.address in excused for it in own):
+        elif has_spare or all(blocker.address in excused for blocker in own):
             warnings.append(f"Warning: {text}")
         else:
             failures.append(text)
@@ -161,7 +161,9 @@ def dropping_nodes(
 
 def with_edited_users(blocker: Blocker, differences: Iterable[Difference]) -> Blocker:
     """Replace the advice to copy the master's users if only an edit has changed them, because that would undo it."""
-    if blocker.error != _USERS or {it.kind for it in differences if is_of_user(it.name)} != {PENDING}:
+    if blocker.error != _USERS or {difference.kind for difference in differences if is_of_user(difference.name)} != {
+        PENDING
+    }:
         return blocker
     remedy = f"The restart has applied an edit of the users. If you meant it, add {_USERS} to waivers; if not, undo it."
     return replace(blocker, remedy=remedy)
@@ -175,17 +177,17 @@ def without_priority(address: str) -> Blocker:
 
 def other_settings(health: Iterable[Health], nodes: Collection[str], edited: Collection[str]) -> list[str]:
     """Warn if the ``nodes`` have other settings than their masters, which have not restarted yet, unless those are ``edited``."""
-    checks = (it for result in health for it in result.checks if it.name == "takeover_settings")
-    found = [it for it in checks if set(it.servers) & set(nodes)]
+    checks = (check for result in health for check in result.checks if check.name == "takeover_settings")
+    found = [check for check in checks if set(check.servers) & set(nodes)]
     rows = (row for check in found for row in check.differences if row["setting"] not in edited)
-    settings = dict.fromkeys(f"{it['setting']} {it['replica']} instead of {it['master']}" for it in rows)
+    settings = dict.fromkeys(f"{row['setting']} {row['replica']} instead of {row['master']}" for row in rows)
     warning = (
-        f"Warning: unlike the master, {abridged(it.servers[0] for it in found)} now has {', '.join(settings)}. If the "
+        f"Warning: unlike the master, {abridged(check.servers[0] for check in found)} now has {', '.join(settings)}. If the "
         "master's value was set only with CONFIG SET, every node loses it at its restart."
     )
     return [warning] if settings else []
 
 
 def _describe(blockers: Sequence[Blocker]) -> str:
-    details = "; ".join(it.detail for it in blockers)
-    return " ".join([f"{details}.", *dict.fromkeys(it.remedy for it in blockers)])
+    details = "; ".join(blocker.detail for blocker in blockers)
+    return " ".join([f"{details}.", *dict.fromkeys(blocker.remedy for blocker in blockers)])

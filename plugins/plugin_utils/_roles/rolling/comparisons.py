@@ -49,10 +49,10 @@ def take_stock(turn: Turn, topology: Topology) -> list[str]:
 def note_restarts(turn: Turn, topology: Topology) -> None:
     """Note the servers on other hosts that have restarted during this turn. The run stops if one was a master."""
     groups, progress = turn.groups(topology), turn.progress
-    now, own = servers.run_ids(groups), [it.address for it in servers.servers_on(groups, turn.batch.hosts)]
+    now, own = servers.run_ids(groups), [server.address for server in servers.servers_on(groups, turn.batch.hosts)]
     masters = servers.restarted(progress.masters, now, own)
     found = {"restarted_masters": masters, "restarted_elsewhere": servers.restarted(progress.run_ids, now, own)}
-    progress.doubts = {**progress.doubts, **{key: them for key, them in found.items() if them}}
+    progress.doubts = {**progress.doubts, **{key: addresses for key, addresses in found.items() if addresses}}
     advice = "If the maintenance has done that, let it restart only the servers of its own host."
     turn.note_failure("maintenance", f"{servers.restarted_masters(masters)} {advice}" if masters else "")
 
@@ -65,17 +65,17 @@ def prove(turn: Turn) -> None:
     note_restarts(turn, topology)
     groups = turn.groups(topology)
     record, running = turn.record, servers.servers_on(groups, turn.batch.hosts)
-    upgrades = {host: it for host, it in turn.restarts.items() if it.new_versions}
+    upgrades = {host: restart for host, restart in turn.restarts.items() if restart.new_versions}
     turn.record = record = replace(
         record,
         servers=servers.after(record.servers, running),
         images={**record.images, **turn.images},
-        packages={**record.packages, **{host: it.old_versions for host, it in upgrades.items()}},
-        installed={**record.installed, **{host: it.new_versions for host, it in upgrades.items()}},
+        packages={**record.packages, **{host: upgrade.old_versions for host, upgrade in upgrades.items()}},
+        installed={**record.installed, **{host: upgrade.new_versions for host, upgrade in upgrades.items()}},
     )
     turn.progress.old_ids = replaced_sentinels(groups)
-    chosen = [host for host, it in turn.restarts.items() if it.has_chosen_services]
-    if left := [it.address for it in record.servers if it.host in chosen and it.restarted is False]:
+    chosen = [host for host, restart in turn.restarts.items() if restart.has_chosen_services]
+    if left := [server.address for server in record.servers if server.host in chosen and server.restarted is False]:
         turn.note_failure(
             "maintenance",
             f"{with_verb(left, 'was', 'were')} not restarted, as the run id shows. "
@@ -108,10 +108,10 @@ def check_takeover(turn: Turn) -> None:
     failure, warnings = judge_batch(
         groups, blockers, batch.hosts, later_hosts, tolerated, record.masters.values(), dropping
     )
-    first = (it for it in groups if it.master_on(later_hosts) and not it.on(record.done))
-    nodes = (node.address for it in first for node in it.on(batch.hosts))
+    first = (group for group in groups if group.master_on(later_hosts) and not group.on(record.done))
+    nodes = (node.address for group in first for node in group.on(batch.hosts))
     # Unless another node has run CONFIG SET, a new value is the user's edit, and no loss.
-    doubted = [it for it in nodes if now.abilities.get(it, {}).get("settings_at_run_time", True)]
+    doubted = [address for address in nodes if now.abilities.get(address, {}).get("settings_at_run_time", True)]
     differences = (row for node in _master_of(turn) for row in record.differences.get(node, ()))
     turn.show(warnings or other_settings(health, doubted, [row.name for row in differences if row.kind == PENDING]))
     _stop_if_harmed(turn, failure)
@@ -121,8 +121,8 @@ def check_folders(turn: Turn) -> None:
     """Check that the nodes may still write their files. The look also notes the files from which they have started."""
     topology, batch = turn.seen or turn.topology(_running=list(turn.batch.servers)), turn.batch
     groups = turn.groups(topology)
-    nodes = [it for group in groups for it in group.on(batch.hosts)]
-    nodes = [it for it in nodes if it.address in turn.record.saving or it.host in batch.edits.hosts]
+    nodes = [node for group in groups for node in group.on(batch.hosts)]
+    nodes = [node for node in nodes if node.address in turn.record.saving or node.host in batch.edits.hosts]
     # The switchover has come after the last look at the Sentinels' files, and has made them save those.
     sentinels = files_of_sentinels(turn, groups) if turn.plan.moves else []
     answers = turn.files.look([*files_of(nodes, batch.hosts), *sentinels], topology.running, writes_note=True)
@@ -153,7 +153,11 @@ def _note_settings(turn: Turn, answers: Iterable[Answer], topology: Topology) ->
 
 def release(turn: Turn) -> None:
     """Record the hosts as done."""
-    left = {server: it for server, it in turn.record.differences.items() if server not in turn.batch.servers}
+    left = {
+        server: differences
+        for server, differences in turn.record.differences.items()
+        if server not in turn.batch.servers
+    }
     turn.save(turn.with_visit(finish(replace(turn.record, differences=left), turn.batch.hosts), "done"))
     # Repeating the hosts would only leave a further old id.
     if turn.progress.old_ids and not turn.options["min_sentinels"]:
@@ -168,7 +172,7 @@ def _master_of(turn: Turn) -> dict[str, str]:
 def _tell_of_refusals(turn: Turn, now: Stock) -> list[str]:
     """Return a line about the questions that the servers have refused, unless this maintenance has told of them."""
     record = turn.record
-    if not (new := [it for it in refused_questions(now) if it not in record.refused_questions]):
+    if not (new := [command for command in refused_questions(now) if command not in record.refused_questions]):
         return []
     turn.record = replace(record, refused_questions=(*record.refused_questions, *new))
     return [
@@ -181,7 +185,9 @@ def _stop_for_losses(turn: Turn, changes: Mapping[str, Change]) -> None:
     nodes, waivers = _master_of(turn), turn.batch.waivers
     failure = " ".join(losses(changes, waivers))
     # A cordon does nothing for a Sentinel, but one that is there must be told.
-    if turn.options["cordon"] or losses({server: it for server, it in changes.items() if server in nodes}, waivers):
+    if turn.options["cordon"] or losses(
+        {server: change for server, change in changes.items() if server in nodes}, waivers
+    ):
         _stop_if_harmed(turn, failure)
     turn.stop_if("takeover", failure)
 

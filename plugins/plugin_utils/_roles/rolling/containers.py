@@ -138,12 +138,16 @@ def in_words(service: str) -> str:
 
 def with_shared_networks(containers: Sequence[Container]) -> list[Container]:
     """Return the containers with their guests, and each guest with the addresses and ports of the network that it uses."""
-    found = {it.id: it for it in containers}
-    for key, it in found.items():
+    found = {container.id: container for container in containers}
+    for key, container in found.items():
         guests = (other.container for other in found.values() if other.network == f"container:{key}")
-        found[key] = replace(it, guest=() if it.network == "host" else tuple(guests))
-    shared = ((it, found.get(it.network.removeprefix("container:"), it)) for it in found.values())
-    return [replace(it, network=net.network, alias=net.alias, published=net.published) for it, net in shared]
+        found[key] = replace(container, guest=() if container.network == "host" else tuple(guests))
+    shared = (
+        (container, found.get(container.network.removeprefix("container:"), container)) for container in found.values()
+    )
+    return [
+        replace(container, network=net.network, alias=net.alias, published=net.published) for container, net in shared
+    ]
 
 
 def container_of(address: str, pid: int, containers: Sequence[Container], is_hosts_address: bool) -> Container | None:
@@ -153,16 +157,25 @@ def container_of(address: str, pid: int, containers: Sequence[Container], is_hos
     container's own.
     """
     host, port = host_part(address), address.rpartition(":")[2]
-    servers = [(it, server.ports) for it in containers for server in it.server if server.own_pid == str(pid)]
-    direct = [it for it, ports in servers if port in ports and host in (*it.alias, it.container.partition("/")[2])]
-    on_host = [(it, "") for it, ports in servers if port in ports and it.network == "host"]
+    servers = [
+        (container, server.ports)
+        for container in containers
+        for server in container.server
+        if server.own_pid == str(pid)
+    ]
+    direct = [
+        container
+        for container, ports in servers
+        if port in ports and host in (*container.alias, container.container.partition("/")[2])
+    ]
+    on_host = [(container, "") for container, ports in servers if port in ports and container.network == "host"]
     on_host += [
-        (it, published.address)
-        for it, ports in servers
-        for published in it.published
+        (container, published.address)
+        for container, ports in servers
+        for published in container.published
         if published.outer == port and published.inner.removesuffix("/tcp") in ports
     ]
-    exact = [it for it, bound in on_host if bound == host]
-    reachable = [it for it, bound in on_host if not (bound and is_loopback(bound))]
-    found = {it.id: it for it in direct or (exact or reachable) * is_hosts_address}
+    exact = [container for container, bound in on_host if bound == host]
+    reachable = [container for container, bound in on_host if not (bound and is_loopback(bound))]
+    found = {container.id: container for container in direct or (exact or reachable) * is_hosts_address}
     return found.popitem()[1] if len(found) == 1 else None

@@ -127,14 +127,14 @@ def _copy(
 def _restore(turn: Turn, with_role: Callable[[Node], bool] | None = None) -> None:
     files, turn.progress.copied = files_of(turn.progress.copied, turn.batch.edits.hosts, with_role), ()
     if answers := turn.files.run_script(dict.fromkeys(files, "put_back")):
-        turn.progress.lent = tuple(f"{it.item.host}:{file}" for it in answers for file in it.files.lent)
+        turn.progress.lent = tuple(f"{answer.item.host}:{file}" for answer in answers for file in answer.files.lent)
     turn.stop_if("edits", failures(answers))
 
 
 def _needs_role(turn: Turn, node: Node) -> bool:
     """Return whether to write a node's role into its file. A read-only file only borrows it, so it always may."""
     edits = turn.batch.edits
-    is_lent, is_read_only = (node.config_file in it.get(node.host, ()) for it in (edits.lent, edits.read_only))
+    is_lent, is_read_only = (node.config_file in files.get(node.host, ()) for files in (edits.lent, edits.read_only))
     return node.host in turn.batch.hosts and (is_lent or (turn.options["rewrite_config"] and not is_read_only))
 
 

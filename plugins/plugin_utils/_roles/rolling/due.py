@@ -135,12 +135,12 @@ def _reasons_to_restart(look: Look, comparisons: Mapping[str, Comparison]) -> li
 
 def lasting_doubts(looks: Mapping[str, Look], answers: Sequence[Answer], hosts: Collection[str]) -> list[str]:
     """Refuse the ``hosts`` of which no run could tell whether they need a restart, because each run would restart them."""
-    asked = {host: it for host, it in looks.items() if host in hosts and it.kind.compares and it.has_answered}
-    faults = ((host, it) for host, look in asked.items() for it in _faults(*_restarted(look, answers, host))[:1])
+    asked = {host: look for host, look in looks.items() if host in hosts and look.kind.compares and look.has_answered}
+    faults = ((host, fault) for host, look in asked.items() for fault in _faults(*_restarted(look, answers, host))[:1])
     return [
-        f"On {abridged(them)}, the run cannot tell whether a restart is needed, because {fault}. Mend that, or set "
+        f"On {abridged(hosts_with_fault)}, the run cannot tell whether a restart is needed, because {fault}. Mend that, or set "
         "rolling_maintenance_tasks to restart, which restarts every host."
-        for fault, them in grouped(faults).items()
+        for fault, hosts_with_fault in grouped(faults).items()
     ]
 
 
@@ -150,17 +150,19 @@ def _restarted(look: Look, answers: Sequence[Answer], host: str) -> tuple[Look, 
     A server that the user's ``rolling_services`` leaves out would make its host due in every run.
     """
     others = [] if look.has_default_services else servers_left_running(look)
-    servers = tuple(it for it in look.servers if it not in others)
-    found = {address: row for it in answers if it.item.host == host for address, row in it.comparisons.items()}
-    nodes = (it.address for it in servers if not it.is_sentinel)
-    return replace(look, servers=servers), {it: found[it] for it in nodes if it in found}
+    servers = tuple(server for server in look.servers if server not in others)
+    found = {
+        address: row for answer in answers if answer.item.host == host for address, row in answer.comparisons.items()
+    }
+    nodes = (server.address for server in servers if not server.is_sentinel)
+    return replace(look, servers=servers), {node: found[node] for node in nodes if node in found}
 
 
 def _faults(look: Look, comparisons: Mapping[str, Comparison]) -> list[str]:
     """Return what keeps every run from comparing the servers of a host with their files."""
     unseen = Comparison("its redis.conf is out of reach, as in a container's image")
-    nodes = (it for it in look.servers if it.pid and it.config_file and not it.is_sentinel)
-    faults = [fault for it in nodes if (fault := comparisons.get(it.address, unseen).fault)]
+    nodes = (server for server in look.servers if server.pid and server.config_file and not server.is_sentinel)
+    faults = [fault for node in nodes if (fault := comparisons.get(node.address, unseen).fault)]
     if None in _are_stale(look, of_silent=False):
         faults.insert(
             0, f"it runs as {look.facts.user}, not as root" if look.facts.user else "it finds no process of a server"
@@ -170,11 +172,11 @@ def _faults(look: Look, comparisons: Mapping[str, Comparison]) -> list[str]:
 
 def _are_stale(look: Look, of_silent: bool) -> list[bool | None]:
     """Return for each process of a server whether it runs replaced code; ``None`` if that cannot be seen."""
-    running = [it for it in look.servers if it.pid]
-    pids = [look.containers[it].server_pid if it in look.containers else str(it.pid) for it in running]
+    running = [server for server in look.servers if server.pid]
+    pids = [look.containers[server].server_pid if server in look.containers else str(server.pid) for server in running]
     # A server that does not answer may be any of the host's processes.
     if of_silent and len(running) < len(look.servers):
-        pids += [it.pid for it in look.facts.process if it.pid not in pids]
+        pids += [process.pid for process in look.facts.process if process.pid not in pids]
     return [look.facts.of(pid).is_stale for pid in pids]
 
 
@@ -196,17 +198,24 @@ def _with_changes(
     kind = kind_of(record.maintenance)
     if kind.only_restarts or kind.reboots:
         found = (
-            (it.item.host, row) for it in answers for server in it.comparisons.values() for row in server.differences
+            (answer.item.host, row)
+            for answer in answers
+            for server in answer.comparisons.values()
+            for row in server.differences
         )
-        edited = {host for host, it in found if it.kind in (PENDING, UNKNOWN)}
+        edited = {host for host, difference in found if difference.kind in (PENDING, UNKNOWN)}
         changed = "its configuration"
-        now = {f"{host}:/{unit}": it for host, look in looks.items() for unit, it in look.facts.definition.items()}
+        now = {
+            f"{host}:/{unit}": checksum
+            for host, look in looks.items()
+            for unit, checksum in look.facts.definition.items()
+        }
     else:
         edited, changed = set(), "rolling_packages" if kind.installs else "the task file"
-        now = {f"{host}:/": it.checksum for host, it in compared.items() if it.checksum}
-    revised = with_checksums(replace(record, done=tuple(it for it in record.done if it not in edited)), now)
+        now = {f"{host}:/": look.checksum for host, look in compared.items() if look.checksum}
+    revised = with_checksums(replace(record, done=tuple(host for host in record.done if host not in edited)), now)
     again = {host: f"{changed} has changed" for host in record.done if host not in revised.done}
-    digests = {host: it.digest for host, it in compared.items() if it.digest}
+    digests = {host: look.digest for host, look in compared.items() if look.digest}
     # An earlier release has stored no digest.
     others = (
         host for host in revised.done if host in digests and record.digests.get(host) not in (None, digests[host])

@@ -71,16 +71,26 @@ def files_of(
     For the nodes that ``with_role`` selects, the script also writes the current replication role into the file.
     """
     roles = (
-        (it, it.follows if with_role and with_role(it) else "") for it in nodes if it.host in hosts and it.config_file
+        (node, node.follows if with_role and with_role(node) else "")
+        for node in nodes
+        if node.host in hosts and node.config_file
     )
-    return [NodeFile(it.host, it.config_file, it.process.pid, it.in_container, role, it.address) for it, role in roles]
+    return [
+        NodeFile(node.host, node.config_file, node.process.pid, node.in_container, role, node.address)
+        for node, role in roles
+    ]
 
 
 def sentinel_files(
     groups: Iterable[MasterGroup], hosts: Collection[str], mounts: Mapping[str, Mount], began_at: str = ""
 ) -> list[NodeFile]:
     """Return the files of the Sentinels on ``hosts``. ``began_at`` is the field of ``NodeFile``."""
-    sentinels = {it.address: it for group in groups for it in group.sentinels if it.host in hosts and it.config_file}
+    sentinels = {
+        sentinel.address: sentinel
+        for group in groups
+        for sentinel in group.sentinels
+        if sentinel.host in hosts and sentinel.config_file
+    }
     files = []
     for address, sentinel in sentinels.items():
         mount = mounts.get(address, Mount(sentinel.config_file, ""))
@@ -98,7 +108,7 @@ def survey(
     ``are_copied`` (whether a killed run has left backups), and the lines to print in the plan.
     """
     comparisons = {address: seen for answer in answers for address, seen in answer.comparisons.items()}
-    answers = [it for it in answers if it.item.action != "compare"]
+    answers = [answer for answer in answers if answer.item.action != "compare"]
     out_of_reach = {answer.item.host for answer in answers if answer.failure or not answer.files.kept}
     return {
         "hosts": [host for host in hosts if host not in out_of_reach],
@@ -131,7 +141,10 @@ def _findings(answer: Answer, maintained: Sequence[str]) -> Iterator[str]:
 def shadowed_edits(answers: Iterable[Answer]) -> list[str]:
     """Warn of the edits of included files that no restart will apply."""
     found = (
-        (it.item.host, ", ".join(seen.shadowed)) for it in answers for seen in it.comparisons.values() if seen.shadowed
+        (answer.item.host, ", ".join(seen.shadowed))
+        for answer in answers
+        for seen in answer.comparisons.values()
+        if seen.shadowed
     )
     return [
         f"On {abridged(hosts)}, the included files have no effect on {names}, which an earlier CONFIG REWRITE has saved "
@@ -148,7 +161,11 @@ def unsaved_role_warnings(
     # A node that does not answer reports neither a file nor a process.
     nodes = [node for group in groups for node in group.nodes if node.process.pid]
     found = {answer.item.host for answer in answers if _without_role(answer)}
-    found |= {it.host for it in nodes if not (it.config_file and (rewrite_config or (it.host, it.config_file) in lent))}
+    found |= {
+        node.host
+        for node in nodes
+        if not (node.config_file and (rewrite_config or (node.host, node.config_file) in lent))
+    }
     affected = [host for host in hosts if host in found]
     if rewrite_config:
         cause, remedy = "cannot save its role in a file", "Give it a file that it can write"

@@ -72,18 +72,24 @@ def possibly_erased(answers: Iterable[Answer]) -> list[str]:
 def restore_sentinel_edits(turn: Turn) -> None:
     """Give each restarted Sentinel the edits that were pending in its file. It erases them at every switchover."""
     running = turn.seen.running if turn.seen else {}
-    restarted = [it.address for it in turn.record.servers if it.restarted and it.address in turn.batch.servers]
+    restarted = [
+        server.address for server in turn.record.servers if server.restarted and server.address in turn.batch.servers
+    ]
     for sentinel in restarted:
         edits = (
-            it for it in turn.record.differences.get(sentinel, ()) if running.get(sentinel, {}).get(it.name) == it.runs
+            edit
+            for edit in turn.record.differences.get(sentinel, ())
+            if running.get(sentinel, {}).get(edit.name) == edit.runs
         )
-        if commands := [[*it.name.split(), it.saved] for it in edits]:
+        if commands := [[*edit.name.split(), edit.saved] for edit in edits]:
             done = turn.run_module("wait_for_servers", {"_sentinel_set": {sentinel: commands}})
-            typed = "; ".join(f"SENTINEL SET {shlex.join(it)}" for it in commands)
+            typed = "; ".join(f"SENTINEL SET {shlex.join(command)}" for command in commands)
             why = parse(TaskResult, done).failure(final_key="settled")
             turn.stop_if("edits", why and f"Sentinel {sentinel} has erased an edit of its file. Send it {typed}. {why}")
             turn.show([f"Sentinel {sentinel} had erased an edit of its file, so the run has sent it {typed}."])
             # The later steps judge the new values. If the operator then takes one back, a resumed run must not resend it.
             turn.topology(_abilities=list(turn.batch.servers), _running=list(turn.batch.servers))
-            left = {server: it for server, it in turn.record.differences.items() if server != sentinel}
+            left = {
+                server: differences for server, differences in turn.record.differences.items() if server != sentinel
+            }
             turn.record = replace(turn.record, differences=left)

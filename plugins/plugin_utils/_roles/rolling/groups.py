@@ -162,7 +162,7 @@ def read_groups(
 
 
 def _without_quorum(group: MasterGroup) -> MasterGroup:
-    most = max(Counter(it.host for it in group.sentinels if it.host).values(), default=0)
+    most = max(Counter(sentinel.host for sentinel in group.sentinels if sentinel.host).values(), default=0)
     return replace(group, needed=min(group.needed, len(group.sentinels) - most))
 
 
@@ -172,7 +172,9 @@ def _for_restart(group: MasterGroup) -> MasterGroup:
     Where it can leave, it still does: two hosts may have the same ``rolling_services``.
     """
     apart = {node.host for node in group.nodes if not group.candidates([node.host])}
-    nodes = (replace(it, may_be_on=tuple(host for host in it.may_be_on if host not in apart)) for it in group.nodes)
+    nodes = (
+        replace(node, may_be_on=tuple(host for host in node.may_be_on if host not in apart)) for node in group.nodes
+    )
     return replace(group, nodes=tuple(nodes))
 
 
@@ -210,7 +212,10 @@ def with_stopped_sentinels(groups: Sequence[MasterGroup], in_hand: Sequence[str]
     found = []
     for group in groups:
         hosts = iter(group.without_sentinel(down))
-        sentinels = (it if it.host or it.is_reachable else replace(it, host=next(hosts, "")) for it in group.sentinels)
+        sentinels = (
+            sentinel if sentinel.host or sentinel.is_reachable else replace(sentinel, host=next(hosts, ""))
+            for sentinel in group.sentinels
+        )
         found.append(replace(group, sentinels=tuple(sentinels)))
     return found
 

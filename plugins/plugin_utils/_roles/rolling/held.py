@@ -41,7 +41,7 @@ class Held:
 
 def question(look: Look, held: Held) -> dict[str, Any]:
     """Return the option ``keep`` of the module ask_host; nothing if the node has not saved, or is on another host."""
-    server = next((it for it in look.servers if it.address == held.node), None)
+    server = next((server for server in look.servers if server.address == held.node), None)
     if server is None or held.fault:
         return {}
     container = look.containers[server].container if server in look.containers else ""
@@ -51,13 +51,13 @@ def question(look: Look, held: Held) -> dict[str, Any]:
 
 def with_copies(held: Sequence[Held], answered: Sequence[Held]) -> list[Held]:
     """Return each node as its host has ``answered``. A node without a copy always has a fault."""
-    by_node = {it.node: it for it in answered}
-    return [by_node.get(it.node) or replace(it, fault=it.fault or "its host could not be asked") for it in held]
+    by_node = {node.node: node for node in answered}
+    return [by_node.get(node.node) or replace(node, fault=node.fault or "its host could not be asked") for node in held]
 
 
 def message(held: Sequence[Held]) -> str:
     """Say where the writes of each node are now."""
-    return " ".join(f"{it.cause}. {_outcome(it)}" for it in held)
+    return " ".join(f"{node.cause}. {_outcome(node)}" for node in held)
 
 
 def _outcome(held: Held) -> str:

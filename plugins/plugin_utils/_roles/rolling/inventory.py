@@ -62,8 +62,8 @@ def hosts_found_indirectly(
         address_map: The option of that name.
         look_up: Asks DNS.
     """
-    servers: list[Node | Sentinel] = [it for group in groups for it in group.nodes]
-    servers += [it for group in groups for it in group.sentinels]
+    servers: list[Node | Sentinel] = [node for group in groups for node in group.nodes]
+    servers += [sentinel for group in groups for sentinel in group.sentinels]
     matched = {server.host for server in servers} - {""}
     wanted = set(named) or matched
     nodes = (node for group in groups if group.touched_by(wanted) for node in group.nodes)
@@ -72,7 +72,9 @@ def hosts_found_indirectly(
     # The time may not suffice for a large inventory.
     likeliest_first = {host: hosts[host] for host in (*named, *sorted(matched), *hosts)}
     found = resolved_hosts(likeliest_first, [server.address for server in servers], look_up)
-    unmatched = {host_part(it.address) for it in servers if not (it.host or hosts_of(it.address, found))}
+    unmatched = {
+        host_part(server.address) for server in servers if not (server.host or hosts_of(server.address, found))
+    }
     for announced, reached in _mapped_machines(groups, address_map).items():
         for host in hosts_of(f"{reached}:0", hosts) if announced in unmatched else ():
             found[host] = (*found.get(host, hosts[host]), announced)
@@ -90,16 +92,20 @@ def _mapped_machines(groups: Sequence[MasterGroup], address_map: object) -> dict
     pairs = [(addresses.one(announced), addresses.one(reached)) for announced, reached in given.items()]
     mapped = {str(announced).lower(): reached.host.lower() for announced, reached in pairs if reached}
     routes, shared = set(), set()
-    for servers in (it for group in groups for it in (group.nodes, group.sentinels)):
+    for servers in (of_one_kind for group in groups for of_one_kind in (group.nodes, group.sentinels)):
         own = {
-            (host_part(it.address), mapped.get(it.address.lower(), mapped.get(host_part(it.address), "")))
-            for it in servers
+            (host_part(server.address), mapped.get(server.address.lower(), mapped.get(host_part(server.address), "")))
+            for server in servers
         }
         shared |= {reached for reached, names in grouped(own).items() if len(names) > 1}
         routes |= own
     places = grouped((reached, announced) for announced, reached in routes)
     certain = {announced: reached[0] for announced, reached in places.items() if len(reached) == 1}
-    return {name: it for name, it in sorted(certain.items()) if it and it not in shared and not is_loopback(it)}
+    return {
+        name: reached
+        for name, reached in sorted(certain.items())
+        if reached and reached not in shared and not is_loopback(reached)
+    }
 
 
 def refuse_duplicate_addresses(masters: Mapping[str, MasterView], hosts: Mapping[str, Iterable[str]]) -> None:
@@ -140,8 +146,8 @@ def wanted_hosts(asked: Any, named: Sequence[str], inventory: Sequence[str], fou
         if listed(asked)
         else [host for host in inventory if any(group.touched_by([host]) for group in found)]
     )
-    unknown = [it.address for group in found for it in group.nodes if not it.host]
-    unknown += [it.address for group in found for it in group.sentinels if not it.host]
+    unknown = [node.address for group in found for node in group.nodes if not node.host]
+    unknown += [sentinel.address for group in found for sentinel in group.sentinels if not sentinel.host]
     how = "If Sentinel knows a host by another address than Ansible does, set redis_ha_address for that host"
     how += f", to the right one of {abridged(sorted(set(map(host_part, unknown))), 20)}" if unknown else ""
     if not chosen:
@@ -170,6 +176,8 @@ def warn_of_unmatched_sentinels(groups: Sequence[MasterGroup]) -> list[str]:
 
 def limit_warnings(groups: Sequence[MasterGroup], hosts: Sequence[str], limit: Collection[str]) -> list[str]:
     """Warn if a master has to leave one of ``hosts``, and may move to a host that ``--limit`` leaves out."""
-    heirs = {node.host for it in groups for host in hosts if it.master_on([host]) for node in it.candidates([host])}
+    heirs = {
+        node.host for group in groups for host in hosts if group.master_on([host]) for node in group.candidates([host])
+    }
     outside = sorted(heirs - {"", *limit})
     return [beyond_limit(outside)] if limit and outside else []

@@ -79,11 +79,11 @@ class Facts:
 
     def of(self, pid: object) -> Process:
         """Return the server that has this PID on the host; an empty one if there is none."""
-        return next((it for it in self.process if it.pid == str(pid)), Process())
+        return next((process for process in self.process if process.pid == str(pid)), Process())
 
     @property
     def units_of_servers(self) -> list[str]:
-        return sorted({it.unit for it in self.process if it.unit})
+        return sorted({process.unit for process in self.process if process.unit})
 
 
 class Fault(TextEnum):
@@ -185,32 +185,38 @@ class Look:
         found, facts = with_shared_networks(self.facts.container), self.facts
         # Behind NAT or a name, the address may be that of a server which no engine has shown.
         matches = {
-            it: container_of(it.address, it.pid, found, host_part(it.address) in facts.address or not facts.elsewhere)
-            for it in self.servers
-            if not self.unit_around(it)
+            server: container_of(
+                server.address, server.pid, found, host_part(server.address) in facts.address or not facts.elsewhere
+            )
+            for server in self.servers
+            if not self.unit_around(server)
         }
         # A Sentinel restarts after the nodes, and then joins the new network of the one whose network it shares.
-        later = [it.container for server, it in matches.items() if it and server.is_sentinel]
-        ours = {it.container for it in matches.values() if it}
+        later = [container.container for server, container in matches.items() if container and server.is_sentinel]
+        ours = {container.container for container in matches.values() if container}
         # An earlier run has judged the unit of a server that is down.
         judged = {server.unit for server in self.servers if not server.pid}
-        others = [it for it in found if it.owner and it.owner not in judged and it.container not in ours]
+        others = [
+            container
+            for container in found
+            if container.owner and container.owner not in judged and container.container not in ours
+        ]
         return {
             server: replace(
-                it,
-                guest=tuple(name for name in it.guest if server.is_sentinel or name not in later),
-                fellow=tuple(other.container for other in others if other.owner == it.owner),
+                container,
+                guest=tuple(name for name in container.guest if server.is_sentinel or name not in later),
+                fellow=tuple(other.container for other in others if other.owner == container.owner),
             )
-            for server, it in matches.items()
-            if it
+            for server, container in matches.items()
+            if container
         }
 
     @property
     def images(self) -> dict[str, str]:
         """Return the image of each server that runs in a container, with the start of its id, because a tag can move."""
         return {
-            server.address: f"{it.image} ({it.image_id.rpartition(':')[2][:12]})"
-            for server, it in self.containers.items()
+            server.address: f"{container.image} ({container.image_id.rpartition(':')[2][:12]})"
+            for server, container in self.containers.items()
         }
 
     def file_of(self, server: Server) -> str:
@@ -266,14 +272,14 @@ def questions(look: Look, planned: Look) -> dict[str, object]:
     upgraded = look.servers if look.kind.installs else ()
     owners = list(map(planned.package_of, upgraded))
     # A release before 2.0 has not noted the package of a server that is now stopped. It is named like its service.
-    owners += look.restarts if any(not (it.pid or it.package) for it in upgraded) else ()
+    owners += look.restarts if any(not (server.pid or server.package) for server in upgraded) else ()
     return {
         "pids": [str(server.pid) for server in look.servers if server.pid],
         "services": list(dict.fromkeys([*look.restarts, *units, *USUAL_SERVICES])),
         "programs": [str(server.pid) for server in upgraded if server.pid],
         "owners": list(dict.fromkeys(filter(None, owners))),
         # A package may also be given by a version, a pattern or a file.
-        "packages": [it for it in look.packages if re.fullmatch(r"[a-z0-9+-]+", it)],
+        "packages": [package for package in look.packages if re.fullmatch(r"[a-z0-9+-]+", package)],
         "edits": look.kind.compares and not planned.has_answered,
     }
 
@@ -333,7 +339,7 @@ def missing_services(look: Look, services: Iterable[str]) -> list[str]:
     Without systemd, that is known only if an init script shows that the host runs its servers that way.
     """
     is_known = look.facts.systemd or look.facts.service
-    present = {*map(look.unit_of, look.facts.service), *(it.container for it in look.containers.values())}
+    present = {*map(look.unit_of, look.facts.service), *(container.container for container in look.containers.values())}
     return [name for name in services if is_known and look.unit_of(name) not in present]
 
 
@@ -344,7 +350,7 @@ def servers_left_running(look: Look) -> list[Server]:
     """
     services = services_to_restart(look)
     units = set(map(look.unit_of, services))
-    others = [it for it in look.servers if not {look.unit_around(it), look.own_unit(it)} & units]
+    others = [server for server in look.servers if not {look.unit_around(server), look.own_unit(server)} & units]
     if look.has_default_services:
         return [server for server in others if look.facts.systemd and not look.service_of(server)]
     return [server for server in others if services and look.unit_around(server)]
@@ -360,10 +366,14 @@ def restarts_nodes(look: Look) -> bool:
 
 def disabled_units(look: Look) -> list[str]:
     """Return the units that run servers now, or did in an earlier run, and that do not start at boot."""
-    servers = [it for it in look.servers if not look.facts.of(it.pid).is_by_hand]
+    servers = [server for server in look.servers if not look.facts.of(server.pid).is_by_hand]
     units = [look.unit_around(server) or look.own_unit(server) for server in servers]
-    units += [it.owner for it in look.containers.values()]
-    usual = (look.unit_of(it) for it in USUAL_SERVICES if it in look.running and not look.runs_foreign_server(it))
+    units += [container.owner for container in look.containers.values()]
+    usual = (
+        look.unit_of(service)
+        for service in USUAL_SERVICES
+        if service in look.running and not look.runs_foreign_server(service)
+    )
     disabled = set(map(look.unit_of, look.facts.disabled)) if look.kind.reboots else ()
     return [unit for unit in dict.fromkeys([*units, *usual]) if unit in disabled]
 
@@ -371,9 +381,13 @@ def disabled_units(look: Look) -> list[str]:
 def containers_left_at_boot(look: Look) -> list[str]:
     """Return the containers of servers that nothing is known to start at boot, those of the nodes first."""
     found = []
-    for server in sorted(look.servers, key=lambda it: it.is_sentinel):
-        if it := look.containers.get(server):
-            found += [] if it.owner or it.suspect or it.manager or it.starts_at_boot else [it.container]
+    for server in sorted(look.servers, key=lambda server: server.is_sentinel):
+        if container := look.containers.get(server):
+            found += (
+                []
+                if container.owner or container.suspect or container.manager or container.starts_at_boot
+                else [container.container]
+            )
         elif is_container(server.unit):
             # A stopped container shows nothing.
             found.append(server.unit)
@@ -383,16 +397,22 @@ def containers_left_at_boot(look: Look) -> list[str]:
 def servers_started_by_hand(look: Look) -> list[Server]:
     """Return the servers that run in no unit, unless the usual unit starts them at boot."""
     usual = set(look.facts.stopped) - set(look.facts.disabled)
-    return [it for it in look.servers if look.facts.of(it.pid).is_by_hand and it.default_service not in usual]
+    return [
+        server
+        for server in look.servers
+        if look.facts.of(server.pid).is_by_hand and server.default_service not in usual
+    ]
 
 
 def foreign_servers(look: Look) -> list[Process]:
     """Return the servers of the host that the run knows nothing of."""
-    located = {str(it.pid) for it in look.servers if look.unit_around(it)}
-    located |= {it.server_pid for it in look.containers.values()}
+    located = {str(server.pid) for server in look.servers if look.unit_around(server)}
+    located |= {container.server_pid for container in look.containers.values()}
     # Of the rest, only the PID that they report is known.
-    rest = [it for it in look.servers if not (look.unit_around(it) or it in look.containers)]
-    reported = {*(str(it.pid) for it in rest), *look.unmatched_pids}
-    silent = {it.port for it in rest if not it.pid}
-    others = (it for it in look.facts.process if it.pid not in located and it.own_pid not in reported)
-    return [it for it in others if silent.isdisjoint(it.ports)]
+    rest = [server for server in look.servers if not (look.unit_around(server) or server in look.containers)]
+    reported = {*(str(server.pid) for server in rest), *look.unmatched_pids}
+    silent = {server.port for server in rest if not server.pid}
+    others = (
+        process for process in look.facts.process if process.pid not in located and process.own_pid not in reported
+    )
+    return [process for process in others if silent.isdisjoint(process.ports)]

@@ -55,7 +55,7 @@ class Change(NamedTuple):
 
     def has_lost_a_used_address(self, _name: str) -> bool:
         """Return whether the node no longer listens in a network in which it or its master has clients."""
-        return any(_has_lost(self.before["bind"], self.now["bind"], it) for it in self.ever("used_addresses"))
+        return any(_has_lost(self.before["bind"], self.now["bind"], address) for address in self.ever("used_addresses"))
 
 
 class Row(NamedTuple):
@@ -124,7 +124,7 @@ TABLE = (
         (_SETTINGS,),
         "{servers} no longer knows {names}, which clients have called during this host's turn. Check its rename-command "
         "and loadmodule lines.",
-        lambda it, name: name in it.called,
+        lambda change, name: name in change.called,
     ),
     # The check takeover_users judges the master's other users, and all passwords and rules.
     Row(
@@ -132,13 +132,13 @@ TABLE = (
         ("takeover_users",),
         f"{{servers}} has lost the user {{names}}, with which clients are logged in. {_SAVE_USERS} node: with ACL SAVE "
         "if that has an aclfile, or else with CONFIG REWRITE.",
-        lambda it, name: name in it.ever("connected_users"),
+        lambda change, name: name in change.ever("connected_users"),
     ),
     Row(
         "unixsocket",
         (_SETTINGS,),
         "{servers} no longer listens on {names}, and clients use a Unix socket. Restore the setting unixsocket.",
-        lambda it, _name: bool(it.ever("socket_users")),
+        lambda change, _name: bool(change.ever("socket_users")),
     ),
     Row(
         "bind",
@@ -161,8 +161,12 @@ TABLE = (
         Change.keeps_sentinel_user,
     ),
     *(
-        Row(it, ("sentinel_settings",), f"Sentinel {{servers}} has lost the {it} of {{names}}. Restore it in its file.")
-        for it in ("client-reconfig-script", "notification-script")
+        Row(
+            script,
+            ("sentinel_settings",),
+            f"Sentinel {{servers}} has lost the {script} of {{names}}. Restore it in its file.",
+        )
+        for script in ("client-reconfig-script", "notification-script")
     ),
     Row(
         "quorum",
@@ -193,14 +197,23 @@ def _has_lost(before: Collection[str], now: Collection[str], used: str) -> bool:
     """
     try:
         wanted = ipaddress.ip_address(used)
-        old, new = ([ipaddress.ip_address(_WILDCARDS.get(it, it)) for it in them] for them in (before, now))
+        old, new = (
+            [ipaddress.ip_address(_WILDCARDS.get(address, address)) for address in addresses]
+            for addresses in (before, now)
+        )
     except ValueError:
         # A host name, or a Unix socket.
         return False
     kind = (wanted.version, wanted.is_loopback)
-    distances = [[int(it) ^ int(wanted) for it in them if (it.version, it.is_loopback) == kind] for them in (old, new)]
-    had_all, has_all = (any(it.is_unspecified and it.version == wanted.version for it in them) for them in (old, new))
-    old_bits, new_bits = (min(map(int.bit_length, them), default=math.inf) for them in distances)
+    distances = [
+        [int(address) ^ int(wanted) for address in addresses if (address.version, address.is_loopback) == kind]
+        for addresses in (old, new)
+    ]
+    had_all, has_all = (
+        any(address.is_unspecified and address.version == wanted.version for address in addresses)
+        for addresses in (old, new)
+    )
+    old_bits, new_bits = (min(map(int.bit_length, of_addresses), default=math.inf) for of_addresses in distances)
     return not has_all and (new_bits == math.inf if had_all else new_bits > old_bits)
 
 
@@ -215,11 +228,11 @@ def changes_between(before: Stock, now: Stock, master_of: Mapping[str, str]) -> 
 def losses(changes: Mapping[str, Change], waivers: Collection[str]) -> list[str]:
     """Return a message for each row of the table that stops the run."""
     found = []
-    for row in (row for row in TABLE if not any(it in waivers for it in row.waivers)):
+    for row in (row for row in TABLE if not any(waiver in waivers for waiver in row.waivers)):
         lost = [(server, name) for server, change in changes.items() for name in row.lost(change)]
         if lost:
-            servers, names = (dict.fromkeys(it) for it in zip(*lost))
-            listed = abridged(it.upper() if row.kind == "commands" else it for it in names)
+            servers, names = (dict.fromkeys(column) for column in zip(*lost))
+            listed = abridged(name.upper() if row.kind == "commands" else name for name in names)
             cause = row.message.format(servers=abridged(servers), names=listed)
             found.append(f"{cause} If you meant that, add {row.waivers[0]} to waivers.")
     return found
@@ -228,12 +241,14 @@ def losses(changes: Mapping[str, Change], waivers: Collection[str]) -> list[str]
 def _called(before: Stock, now: Stock, master: str) -> set[str]:
     """Return the commands whose counts have risen. One old call of KEYS is no reason to keep that command."""
     counts = before.calls.get(master)
-    return {name for name, it in now.calls.get(master, {}).items() if counts is not None and it > counts.get(name, 0)}
+    return {
+        name for name, count in now.calls.get(master, {}).items() if counts is not None and count > counts.get(name, 0)
+    }
 
 
 def refused_questions(stock: Stock) -> list[str]:
     """Return the commands that a server has refused, so that their rows cannot be compared."""
-    kinds = ((has, it) for has in stock.abilities.values() for sure, it in _OPTIONAL.items() if sure in has)
+    kinds = ((has, optional) for has in stock.abilities.values() for sure, optional in _OPTIONAL.items() if sure in has)
     return sorted({command for has, optional in kinds for kind, command in optional.items() if kind not in has})
 
 
@@ -246,7 +261,7 @@ def stock_before(stored: Stock, now: Stock, by_plan: Mapping[str, Iterable[str]]
         by_plan: For each node on the hosts, the abilities that the plan has seen from its host.
     """
     servers = {**now.abilities, **stored.abilities}
-    planned = {node: {**servers.get(node, {}), **{it: (it,) for it in names}} for node, names in by_plan.items()}
+    planned = {node: {**servers.get(node, {}), **{kind: (kind,) for kind in names}} for node, names in by_plan.items()}
     return replace(now, abilities={**servers, **planned}, calls={**now.calls, **stored.calls})
 
 
@@ -254,7 +269,9 @@ def seen_by_plan(
     stored: Mapping[str, tuple[str, ...]], now: Stock, begun: Collection[str]
 ) -> dict[str, tuple[str, ...]]:
     """Return what each node's host shows before its maintenance. For the ``begun`` nodes, only the state file knows."""
-    found = {node: tuple(kind for kind, names in it.items() if names) for node, it in now.abilities.items()}
+    found = {
+        node: tuple(kind for kind, names in abilities.items() if names) for node, abilities in now.abilities.items()
+    }
     found |= {node: stored.get(node, ()) for node in begun}
     return {node: kinds for node, kinds in found.items() if kinds}
 
@@ -262,11 +279,11 @@ def seen_by_plan(
 def seen_from_hosts(nodes: Iterable[Node], answers: Iterable[Answer]) -> Stock:
     """Return whether each node may write to its ``dir``, and ``rewrite`` its file, from a look at its host."""
     files = {
-        (it.item.host, file): {
-            "dir": ("dir",) * (file in it.files.can_save),
-            "rewrite": ("rewrite",) * (file not in it.files.read_only),
+        (answer.item.host, file): {
+            "dir": ("dir",) * (file in answer.files.can_save),
+            "rewrite": ("rewrite",) * (file not in answer.files.read_only),
         }
-        for it in answers
-        for file in (*it.files.can_save, *it.files.cannot_save)
+        for answer in answers
+        for file in (*answer.files.can_save, *answer.files.cannot_save)
     }
-    return Stock({it.address: files[key] for it in nodes if (key := (it.host, it.config_file)) in files})
+    return Stock({node.address: files[key] for node in nodes if (key := (node.host, node.config_file)) in files})

@@ -50,7 +50,9 @@ class Machines:
         gateway and not their machine.
         """
         others = (other for other in self.hosts if other != host and self._may_be_one(host, other))
-        return tuple(other for other in others if not all(self._may_be_one(it, other) for it in node_hosts))
+        return tuple(
+            other for other in others if not all(self._may_be_one(node_host, other) for node_host in node_hosts)
+        )
 
     def _may_be_one(self, first: str, second: str) -> bool:
         return first == second or any(

@@ -103,15 +103,17 @@ def give_back(results: Result) -> dict[str, Any]:
     record, places = read_record(seen.state), {name: view.master for name, view in seen.masters.items()}
     # The role move_back finishes the move of a master that is still reported at its old place.
     gone = [move for move in record.pending if places.get(move.name) != move.old_master]
-    finished, moved = (read_moves(it.get("results") or ()) for it in (seen.finished, seen.moved))
+    finished, moved = (read_moves(loop.get("results") or ()) for loop in (seen.finished, seen.moved))
     before = with_results(record, gone, finished, "", is_later=True)
     places.update({move.name: move.new_master for move in finished if move.moved})
     away = {name: home for name, home in record.masters.items() if places.get(name) not in (None, "", home)}
-    intents = [intent(it, places[it], seen.now, home, seen.masters[it].server_versions) for it, home in away.items()]
+    intents = [
+        intent(name, places[name], seen.now, home, seen.masters[name].server_versions) for name, home in away.items()
+    ]
     groups = with_mounts(read_groups(seen.masters, seen.hosts, record.hosts, seen.shared), seen.edits.mounts)
     nodes = [node for group in groups for node in group.nodes]
     return {
-        "files": [asdict(it) for it in files_of(nodes, seen.edits.hosts)],
+        "files": [asdict(file) for file in files_of(nodes, seen.edits.hosts)],
         "finish": finishing_drains(gone),
         "begun": replace(before, pending=(*(move for move in before.pending if move in gone), *intents)).as_result(),
         "ended": with_results(record, record.pending, moved, "", is_later=False).as_result(),

@@ -33,11 +33,11 @@ def installs(look: Look) -> Installs:
     """Return the servers' own packages, or else ``rolling_packages`` split into those and the others."""
     if look.has_default_packages:
         return Installs(list(look.facts.own_package), [])
-    own = [it for it in look.packages if any(_is_named(package, it) for package in look.facts.own_package)]
-    if any(it.endswith(".rpm") for it in own):
+    own = [wanted for wanted in look.packages if any(_is_named(package, wanted) for package in look.facts.own_package)]
+    if any(package.endswith(".rpm") for package in own):
         # Files may need each other, and no repository would supply the missing one.
-        own += [it for it in look.packages if it.endswith(".rpm") and it not in own]
-    others = [it for it in look.packages if it not in own]
+        own += [package for package in look.packages if package.endswith(".rpm") and package not in own]
+    others = [package for package in look.packages if package not in own]
     own += [name for name in look.facts.own_package if any(fnmatchcase(name, pattern) for pattern in others)]
     return Installs(own, others)
 
@@ -51,7 +51,9 @@ def servers_without_package(look: Look) -> list[Server]:
     """Return the servers for which an upgrade would not know what to install."""
     unowned = [server for server in look.servers if not look.package_of(server)]
     # A stopped server most likely has the packages of the one beside it.
-    return [it for it in unowned if it.pid or not look.facts.own_package] if look.has_default_packages else []
+    return (
+        [server for server in unowned if server.pid or not look.facts.own_package] if look.has_default_packages else []
+    )
 
 
 def planned(look: Look) -> str:
@@ -75,20 +77,20 @@ def installed_line(host: str, old: Versions, look: Look) -> list[str]:
 
 def sentences(old: Mapping[str, Versions], new: Mapping[str, Versions], done: Collection[str]) -> list[str]:
     """Say what was installed on the ``done`` hosts. ``old`` and ``new`` have the versions by host."""
-    changes = ((host, it) for host in done for it in _changes(old.get(host, {}), new.get(host, {})))
+    changes = ((host, change) for host in done for change in _changes(old.get(host, {}), new.get(host, {})))
     return [f"On {abridged(hosts)}: {change}." for change, hosts in grouped(changes).items()]
 
 
 def unlike_versions(new: Mapping[str, Versions], done: Collection[str]) -> str:
     """Return a warning if the ``done`` hosts have different versions of a package; otherwise an empty text."""
     versions = grouped((version, name) for host in done for name, version in new.get(host, {}).items())
-    names = abridged(name for name, them in versions.items() if len(set(them)) > 1)
+    names = abridged(name for name, on_hosts in versions.items() if len(set(on_hosts)) > 1)
     return names and f"Warning: the hosts have different versions of {names}."
 
 
 def _changes(old: Versions, new: Versions) -> list[str]:
     found = []
-    for (before, now), names in grouped((name, (old.get(name), it)) for name, it in new.items()).items():
+    for (before, now), names in grouped((name, (old.get(name), version)) for name, version in new.items()).items():
         if before == now:
             found.append(f"nothing new was installed for {', '.join(names)} ({now})")
         else:

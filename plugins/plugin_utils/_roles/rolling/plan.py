@@ -490,7 +490,7 @@ def _down_servers(inputs: PlanInput) -> tuple[str, ...]:
 
 def _is_sound(health: Health) -> bool:
     findings = (*health.problems, *health.of_status("warning"))
-    return bool(health.checks) and all(it.name in MAY_BE_DELIBERATE for it in findings)
+    return bool(health.checks) and all(finding.name in MAY_BE_DELIBERATE for finding in findings)
 
 
 def _match_hosts(
@@ -521,11 +521,11 @@ def _match_hosts(
 def _servers(groups: Sequence[MasterGroup], hosts: Sequence[str], record: Record) -> dict[str, list[dict[str, Any]]]:
     """Return, for each host, the servers whose units it is to be asked for."""
     found: dict[str, list[dict[str, Any]]] = {host: [] for host in hosts}
-    for it in servers_on(groups, hosts):
-        earlier = (record.units.get(it.address, ""), record.owners.get(it.address, ""))
-        file = it.config_file or record.config_files.get(it.address, "")
-        server = Server(it.address, it.process.pid, isinstance(it, Sentinel), *earlier, file)
-        found[it.host].append(asdict(server))
+    for running in servers_on(groups, hosts):
+        earlier = (record.units.get(running.address, ""), record.owners.get(running.address, ""))
+        file = running.config_file or record.config_files.get(running.address, "")
+        server = Server(running.address, running.process.pid, isinstance(running, Sentinel), *earlier, file)
+        found[running.host].append(asdict(server))
     return found
 
 
@@ -549,7 +549,9 @@ def _rewritten_hosts(groups: Sequence[MasterGroup], record: Record) -> list[str]
 
 def _moves(group: MasterGroup, record: Record) -> bool:
     """Return whether the master is on a host to maintain, or was there when the maintenance began."""
-    return any(it.address in (group.master, record.masters.get(group.name)) for it in group.possibly_on(record.hosts))
+    return any(
+        node.address in (group.master, record.masters.get(group.name)) for node in group.possibly_on(record.hosts)
+    )
 
 
 def _begun(groups: Sequence[MasterGroup], record: Record) -> set[str]:
@@ -600,7 +602,9 @@ def _remaining_batches(
         group.name: ["fit_replicas"] for group in groups if _has_cordoned_replica_in_sync(group, cordoned)
     }
     excused |= {repair.group.name: repair.checks for repair in repairs}
-    excused |= {it.name: [*excused.get(it.name, ()), *OF_A_SWITCHOVER] for it in groups if not _moves(it, record)}
+    excused |= {
+        group.name: [*excused.get(group.name, ()), *OF_A_SWITCHOVER] for group in groups if not _moves(group, record)
+    }
     unhealthy = failed_prechecks(health, [*inputs.waivers, *CURED_BY_A_MOVE], excused)
     restored = [
         group.restored(in_hand, moving.get(group.name, "")) for group in with_stopped_sentinels(groups, in_hand)
@@ -627,7 +631,9 @@ def _has_cordoned_replica_in_sync(group: MasterGroup, hosts: Sequence[str]) -> b
 
 def _outside_the_inventory(groups: Sequence[MasterGroup]) -> list[str]:
     """Name the Sentinels without a known host. One that uses a second address of a host may be restarted anyway."""
-    unmatched = abridged(sorted({it.address for group in groups for it in group.sentinels if not it.host}))
+    unmatched = abridged(
+        sorted({sentinel.address for group in groups for sentinel in group.sentinels if not sentinel.host})
+    )
     return [f"The run may miss Sentinels that match no inventory host: {unmatched}."] if unmatched else []
 
 

@@ -26,19 +26,21 @@ def summary(groups: Sequence[MasterGroup], hosts: Sequence[str], looks: Mapping[
     """Return the headline of a dry run: the hosts to maintain and the masters to move."""
     masters = sorted(group.name for group in groups if group.master_on(hosts))
     work = grouped((host, _work(looks[host])) for host in hosts if host in looks)
-    looks_first = any(it.kind.installs and not (it.has_before_tasks or it.has_asked_packages) for it in looks.values())
+    looks_first = any(
+        look.kind.installs and not (look.has_before_tasks or look.has_asked_packages) for look in looks.values()
+    )
     sentences = [
         f"A real run would maintain these hosts in turn: {abridged(hosts)}.",
         *(
-            f"On {abridged(them) if len(work) > 1 else 'each'}, it {' and '.join(it)}."
-            for it, them in work.items()
-            if it
+            f"On {abridged(alike_hosts) if len(work) > 1 else 'each'}, it {' and '.join(actions)}."
+            for actions, alike_hosts in work.items()
+            if actions
         ),
         *["It would leave out the hosts that turn out to be up to date."] * looks_first,
         *[f"It would move {abridged(masters)}."] * bool(masters),
         *[_FAILBACK] * give_back,
     ]
-    caveat = [_UNSEEN_EDITS] if any(it.kind.compares for it in looks.values()) else []
+    caveat = [_UNSEEN_EDITS] if any(look.kind.compares for look in looks.values()) else []
     return " ".join([*sentences, *caveat] if hosts else caveat)
 
 
@@ -63,7 +65,7 @@ def plan_lines(
 def _switchovers(groups: Sequence[MasterGroup], host: str) -> str:
     masters = sorted(group.name for group in groups if group.master_on([host]))
     carried = f"needs a switchover of {abridged(masters)}" if masters else "has no master now"
-    masters_nodes = (it for group in groups for it in group.nodes if it.address == group.master)
+    masters_nodes = (node for group in groups for node in group.nodes if node.address == group.master)
     others = sorted({node.host for node in masters_nodes if host in node.may_be_on})
     return f"{carried}, because this host may be the same machine as {abridged(others)}" if others else carried
 
@@ -71,7 +73,7 @@ def _switchovers(groups: Sequence[MasterGroup], host: str) -> str:
 def _work(look: Look) -> tuple[str, ...]:
     """Say what the maintenance does on a host."""
     services = services_to_restart(look) if look.has_answered else ()
-    owned = (look.facts.dependent.get(it, ()) for it in services)
+    owned = (look.facts.dependent.get(service, ()) for service in services)
     dependents = dict.fromkeys(name for names in owned for name in names if name not in services)
     parts = (
         f"runs the tasks in {look.maintenance}" if look.maintenance not in ("", *READY_MADE) else "",

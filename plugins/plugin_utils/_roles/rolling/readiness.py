@@ -56,22 +56,26 @@ def judge_hosts(
         look = looks[host]
         seen = [_access_finding(look)] if look.msg else _other_machine(look, groups, host, waivers)
         seen = seen or list(_lacks(look))
-        if look.upgrade_failure and not any(it.is_sure for it in seen):
+        if look.upgrade_failure and not any(finding.is_sure for finding in seen):
             seen.append(
                 Finding(f"the upgrade cannot be done: {clean(look.upgrade_failure).rstrip('.')}.", not has_begun)
             )
         for finding in (*(Finding(text, True) for text in look.refusals), *map(Finding, look.doubts), *seen):
             hosts_by_finding.setdefault(finding, []).append(host)
     # These also hold for a host that is left alone.
-    for host, doubt in ((host, it) for host, look in looks.items() for it in look.upgrade_doubts):
+    for host, doubt in ((host, doubt) for host, look in looks.items() for doubt in look.upgrade_doubts):
         hosts_by_finding.setdefault(Finding(doubt), []).append(host)
     # A fault in a file that all hosts share is not about any of them.
-    of_files = {it for look in looks.values() for it in (*look.refusals, *look.doubts)}
+    of_files = {text for look in looks.values() for text in (*look.refusals, *look.doubts)}
     texts = {
-        it: it.text if it.text in of_files and len(hosts) == len(left) else f"On {abridged(hosts)}, {it.text}"
-        for it, hosts in hosts_by_finding.items()
+        finding: finding.text
+        if finding.text in of_files and len(hosts) == len(left)
+        else f"On {abridged(hosts)}, {finding.text}"
+        for finding, hosts in hosts_by_finding.items()
     }
-    return [text for it, text in texts.items() if it.is_sure], [text for it, text in texts.items() if not it.is_sure]
+    return [text for finding, text in texts.items() if finding.is_sure], [
+        text for finding, text in texts.items() if not finding.is_sure
+    ]
 
 
 def failed_save_warnings(
@@ -112,7 +116,9 @@ def _other_machine(look: Look, groups: Sequence[MasterGroup], host: str, waivers
         return host_part(server.address) in look.facts.address
 
     nodes = [node for group in groups for node in group.nodes if node.host and is_there(node)]
-    hosts = {it.host for it in nodes} | {it.host for group in groups for it in group.sentinels if is_there(it)}
+    hosts = {node.host for node in nodes} | {
+        sentinel.host for group in groups for sentinel in group.sentinels if is_there(sentinel)
+    }
     if not nodes or host in hosts or any(host in node.may_be_on for node in nodes):
         return []
     masters = [node for node in nodes if any(node.address == group.master for group in groups)]
@@ -151,7 +157,7 @@ def _reboot_findings(look: Look) -> Iterator[Finding]:
         remedy = "set WantedBy=multi-user.target in the [Install] section" if is_generated else f"run: {command}"
         yield Finding(_started_by_the_run(disabled, remedy))
     if containers := containers_left_at_boot(look):
-        has_podman = any(it.startswith("podman/") for it in containers)
+        has_podman = any(container.startswith("podman/") for container in containers)
         podman = ", and run: systemctl enable podman-restart" if has_podman else ""
         yield Finding(_started_by_the_run(containers, f"set the restart policy always{podman}"))
     if servers := servers_started_by_hand(look):
@@ -160,7 +166,9 @@ def _reboot_findings(look: Look) -> Iterator[Finding]:
             f"{names} may not start after the reboot, because no unit runs it. First give it an enabled unit."
         )
     if foreign := foreign_servers(look):
-        places = abridged(f"on port {it.ports[0]}" if it.ports else f"with the PID {it.pid}" for it in foreign)
+        places = abridged(
+            f"on port {process.ports[0]}" if process.ports else f"with the PID {process.pid}" for process in foreign
+        )
         yield Finding(
             f"reboot also stops a server that is not part of this run ({places}). If it is a master, nothing moves it "
             "first, and it loses what it has not saved."
@@ -168,8 +176,10 @@ def _reboot_findings(look: Look) -> Iterator[Finding]:
 
 
 def _started_by_the_run(services: Sequence[str], remedy: str) -> str:
-    names, them = " and ".join(map(in_words, services)), "them" if services[1:] else "it"
-    return f"{names} may not start at boot, so the run tries to start {them} after the reboot. To mend that, {remedy}."
+    names, pronoun = " and ".join(map(in_words, services)), "them" if services[1:] else "it"
+    return (
+        f"{names} may not start at boot, so the run tries to start {pronoun} after the reboot. To mend that, {remedy}."
+    )
 
 
 def _package_findings(look: Look) -> Iterator[Finding]:
@@ -198,14 +208,16 @@ def _package_findings(look: Look) -> Iterator[Finding]:
 def no_package_message(look: Look, servers: Sequence[Server]) -> str:
     """Say that an upgrade would not know what to install for these servers."""
     if contained := [
-        f"{it.name} runs in {in_words(look.containers[it].container)}" for it in servers if it in look.containers
+        f"{server.name} runs in {in_words(look.containers[server].container)}"
+        for server in servers
+        if server in look.containers
     ]:
         return (
             f"{' and '.join(contained)}, which no package upgrades. Set rolling_maintenance_tasks to a file with tasks "
             "that change the image (docs/guides/containers.md#change-the-image)."
         )
     return (
-        f"no package of dpkg or RPM was found that owns the program of {' and '.join(it.name for it in servers)}. "
+        f"no package of dpkg or RPM was found that owns the program of {' and '.join(server.name for server in servers)}. "
         "Name the packages to upgrade in rolling_packages, or set rolling_maintenance_tasks to a file with your own tasks."
     )
 

@@ -41,28 +41,35 @@ class Outcome:
 def servers_on(groups: Sequence[MasterGroup], hosts: Collection[str]) -> list[Node | Sentinel]:
     """Return the nodes on these hosts, and then their Sentinels, each of them once."""
     nodes = [node for group in groups for node in group.on(hosts)]
-    return [*nodes, *{it.address: it for group in groups for it in group.sentinels if it.host in hosts}.values()]
+    return [
+        *nodes,
+        *{
+            sentinel.address: sentinel for group in groups for sentinel in group.sentinels if sentinel.host in hosts
+        }.values(),
+    ]
 
 
 def before(
     earlier: Sequence[Outcome], servers: Iterable[Node | Sentinel], begun: Collection[str]
 ) -> tuple[Outcome, ...]:
     """Note how the servers run before their maintenance. On the ``begun`` hosts, the first attempt has done that."""
-    found = {it.address: it for it in earlier}
-    for it in servers:
-        if it.host not in begun or it.address not in found:
-            now = it.process
-            found[it.address] = Outcome(it.address, it.host, now.run_id, now.version, now.build_id, it.host in begun)
+    found = {outcome.address: outcome for outcome in earlier}
+    for server in servers:
+        if server.host not in begun or server.address not in found:
+            now = server.process
+            found[server.address] = Outcome(
+                server.address, server.host, now.run_id, now.version, now.build_id, server.host in begun
+            )
     return tuple(found.values())
 
 
 def after(outcomes: Sequence[Outcome], servers: Iterable[Node | Sentinel]) -> tuple[Outcome, ...]:
     """Note how the servers that answer run after their maintenance."""
-    found = {it.address: it for it in outcomes}
-    for it in (it for it in servers if it.process.run_id and it.address in found):
-        old, now = found[it.address], it.process
+    found = {outcome.address: outcome for outcome in outcomes}
+    for server in (server for server in servers if server.process.run_id and server.address in found):
+        old, now = found[server.address], server.process
         restarted = now.run_id != old.old_run_id or (None if old.is_late else False)
-        found[it.address] = replace(old, restarted=restarted, version=now.version, build_id=now.build_id)
+        found[server.address] = replace(old, restarted=restarted, version=now.version, build_id=now.build_id)
     return tuple(found.values())
 
 
@@ -70,7 +77,7 @@ def run_ids(groups: Sequence[MasterGroup]) -> dict[str, str]:
     """Return the run id of every server that answers, by its address."""
     servers: list[Node | Sentinel] = [node for group in groups for node in group.nodes]
     servers += [sentinel for group in groups for sentinel in group.sentinels]
-    return {it.address: it.process.run_id for it in servers if it.process.run_id}
+    return {server.address: server.process.run_id for server in servers if server.process.run_id}
 
 
 def restarted(old: Mapping[str, str], now: Mapping[str, str], own: Collection[str]) -> list[str]:
@@ -91,22 +98,31 @@ def sentences(outcomes: Iterable[Outcome], done: Collection[str], out_of_turn: S
     The servers in ``out_of_turn`` have restarted while another host was maintained.
     """
     told = [f"Restarted during the turn of another host: {', '.join(out_of_turn)}."] * bool(out_of_turn)
-    return [*_by_verdict([it for it in outcomes if it.restarted or it.address not in out_of_turn], done), *told]
+    return [
+        *_by_verdict(
+            [outcome for outcome in outcomes if outcome.restarted or outcome.address not in out_of_turn], done
+        ),
+        *told,
+    ]
 
 
 def _by_verdict(outcomes: Iterable[Outcome], done: Collection[str]) -> list[str]:
     alike: dict[str, list[Outcome]] = {}
-    for it in sorted((it for it in outcomes if it.host in done), key=lambda it: bool(it.restarted)):
-        alike.setdefault(_verdict(it), []).append(it)
+    for outcome in sorted(
+        (outcome for outcome in outcomes if outcome.host in done), key=lambda outcome: bool(outcome.restarted)
+    ):
+        alike.setdefault(_verdict(outcome), []).append(outcome)
     if len(alike) != 1:
-        return [f"{verdict}: {', '.join(it.address for it in them)}." for verdict, them in alike.items()]
-    verdict, them = alike.popitem()
-    return [f"{verdict}: {counted(len(them), 'server')} on {abridged(dict.fromkeys(it.host for it in them))}."]
+        return [f"{verdict}: {', '.join(server.address for server in servers)}." for verdict, servers in alike.items()]
+    verdict, servers = alike.popitem()
+    return [
+        f"{verdict}: {counted(len(servers), 'server')} on {abridged(dict.fromkeys(server.host for server in servers))}."
+    ]
 
 
 def image_sentences(outcomes: Iterable[Outcome], old: Mapping[str, str], new: Mapping[str, str]) -> list[str]:
     """Say on which hosts a server runs another image than before. ``old`` and ``new`` have them by address."""
-    changed = ((it.host, (old.get(it.address), new.get(it.address))) for it in outcomes)
+    changed = ((outcome.host, (old.get(outcome.address), new.get(outcome.address))) for outcome in outcomes)
     return [
         f"On {abridged(dict.fromkeys(hosts))}: the image is now {now}, instead of {before}."
         for (before, now), hosts in grouped(changed).items()
@@ -116,16 +132,26 @@ def image_sentences(outcomes: Iterable[Outcome], old: Mapping[str, str], new: Ma
 
 def unlike_builds(outcomes: Iterable[Outcome], done: Collection[str]) -> str:
     """Return a warning if the servers on the ``done`` hosts do not all run one build; otherwise an empty text."""
-    builds = grouped((it.host, (it.version, it.build_id)) for it in outcomes if it.host in done and it.build_id)
-    listed = (f"{version} (build {build}) on {abridged(dict.fromkeys(it))}" for (version, build), it in builds.items())
+    builds = grouped(
+        (outcome.host, (outcome.version, outcome.build_id))
+        for outcome in outcomes
+        if outcome.host in done and outcome.build_id
+    )
+    listed = (
+        f"{version} (build {build}) on {abridged(dict.fromkeys(hosts))}" for (version, build), hosts in builds.items()
+    )
     return f"Warning: the servers run different builds: {'; '.join(listed)}." if len(builds) > 1 else ""
 
 
-def _verdict(it: Outcome) -> str:
-    if not it.restarted:
-        return "Not known to be restarted" if it.restarted is None else f"Not restarted, and still on {it.version}"
-    if not it.old_version:
-        return f"Started, on {it.version}"
-    if it.version != it.old_version:
-        return f"Restarted, from {it.old_version} to {it.version}"
-    return f"Restarted, on {'the same' if it.build_id == it.old_build_id else 'another'} build of {it.version}"
+def _verdict(outcome: Outcome) -> str:
+    if not outcome.restarted:
+        return (
+            "Not known to be restarted"
+            if outcome.restarted is None
+            else f"Not restarted, and still on {outcome.version}"
+        )
+    if not outcome.old_version:
+        return f"Started, on {outcome.version}"
+    if outcome.version != outcome.old_version:
+        return f"Restarted, from {outcome.old_version} to {outcome.version}"
+    return f"Restarted, on {'the same' if outcome.build_id == outcome.old_build_id else 'another'} build of {outcome.version}"

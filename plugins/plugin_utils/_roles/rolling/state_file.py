@@ -142,7 +142,7 @@ class Record:
 
     def as_result(self) -> dict[str, Any]:
         """Return the content of the state file. It leaves out the optional keys that are empty."""
-        values = {it.name: _as_json(getattr(self, it.name)) for it in fields(self)}
+        values = {attribute.name: _as_json(getattr(self, attribute.name)) for attribute in fields(self)}
         return {"format": STATE_FORMAT, **{key: value for key, value in values.items() if value or key in _KEYS}}
 
     @property
@@ -161,7 +161,9 @@ class Record:
         Sentinel names given by the operator, such as ``localhost``, are left out, because they could fit any
         deployment.
         """
-        sentinels = (it for it in self.sentinels if it not in self.asked_sentinels or _is_remote_ip(it))
+        sentinels = (
+            sentinel for sentinel in self.sentinels if sentinel not in self.asked_sentinels or _is_remote_ip(sentinel)
+        )
         return {*self.masters.values(), *(move.new_master for move in self.moves if move.new_master), *sentinels}
 
     @property
@@ -250,7 +252,7 @@ def _require_keys(found: Mapping[str, Any]) -> None:
         parts = value.values() if isinstance(value, dict) else value
         if not isinstance(value, kind) or not all(isinstance(part, str) for part in parts):
             raise _invalid_state_error(f"{key} is not {form}")
-    for key in (it.name for it in fields(Record) if it.default == ()):
+    for key in (attribute.name for attribute in fields(Record) if attribute.default == ()):
         rows, needed = found.get(key, []), _ROW_KEYS.get(key, set())
         kind, form = (dict, f"objects with {' and '.join(sorted(needed))}") if needed else (str, "strings")
         if not isinstance(rows, list) or not all(isinstance(row, kind) and needed.issubset(row) for row in rows):
@@ -352,17 +354,20 @@ def with_looks(record: Record, looks: Mapping[str, Look]) -> Record:
     versions = {host: {**look.facts.installed, **kept.get(host, {})} for host, look in looks.items()}
     return replace(
         record,
-        units={**record.units, **{it.address: unit for look, it in servers if (unit := look.own_unit(it))}},
-        owners={**record.owners, **{it.address: name for look, it in servers if (name := look.package_of(it))}},
+        units={**record.units, **{server.address: unit for look, server in servers if (unit := look.own_unit(server))}},
+        owners={
+            **record.owners,
+            **{server.address: name for look, server in servers if (name := look.package_of(server))},
+        },
         config_files={
             **record.config_files,
-            **{it.address: file for look, it in servers if (file := look.file_of(it))},
+            **{server.address: file for look, server in servers if (file := look.file_of(server))},
         },
         old_images={
-            **{server: it for look in looks.values() for server, it in look.images.items()},
+            **{server: image for look in looks.values() for server, image in look.images.items()},
             **record.old_images,
         },
-        packages={**record.packages, **{host: it for host, it in versions.items() if it}},
+        packages={**record.packages, **{host: of_host for host, of_host in versions.items() if of_host}},
     )
 
 
@@ -373,14 +378,18 @@ def with_differences(record: Record, answers: Iterable[Answer], hosts: Collectio
     for other reasons, such as a new address of another one, so its edits stay from the plan to the turn of its host.
     """
     found = dict(record.differences)
-    for host, server, comparison in ((it.item.host, *row) for it in answers for row in it.comparisons.items()):
+    for host, server, comparison in (
+        (answer.item.host, *row) for answer in answers for row in answer.comparisons.items()
+    ):
         may_have_saved = bool(record.moves or record.pending) or host in hosts
         may_be_erased = may_have_saved if comparison.is_sentinel else host in record.in_hand
-        new = [it for it in comparison.differences if comparison.is_sentinel or host in hosts]
+        new = [difference for difference in comparison.differences if comparison.is_sentinel or host in hosts]
         found[server] = tuple(
-            {it.name: it for it in (*(found.get(server, ()) if may_be_erased else ()), *new)}.values()
+            {
+                difference.name: difference for difference in (*(found.get(server, ()) if may_be_erased else ()), *new)
+            }.values()
         )
-    return replace(record, differences={server: it for server, it in found.items() if it})
+    return replace(record, differences={server: differences for server, differences in found.items() if differences})
 
 
 def finish(record: Record, done: Iterable[str]) -> Record:

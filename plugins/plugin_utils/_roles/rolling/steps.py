@@ -71,7 +71,7 @@ class Steps(Turn):
         """Note the hosts that Ansible has ``lost``, and the messages of the failed tasks, by host and stage."""
         self.note_failure("lost", ", ".join(lost))
         for stage in ("before", "maintenance", "after"):
-            failed = (f"{host}: {it[stage]}" for host, it in task_failures.items() if it.get(stage))
+            failed = (f"{host}: {by_stage[stage]}" for host, by_stage in task_failures.items() if by_stage.get(stage))
             self.note_failure(stage, "; ".join(failed))
 
     def with_shown_move(self, row: Result) -> dict[str, Any]:

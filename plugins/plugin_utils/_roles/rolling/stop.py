@@ -47,7 +47,9 @@ def save_held(turn: Turn) -> None:
     if progress.watcher and progress.down_since_s:
         known = progress.doubts.get("second_masters", [])
         asked = {**turn.role_options("timeout"), "_holds": {"file": progress.watcher["file"], "known": known}}
-        progress.held = tuple(parse(held.Held, it) for it in turn.run_module("wait_for_servers", asked).get("held", ()))
+        progress.held = tuple(
+            parse(held.Held, row) for row in turn.run_module("wait_for_servers", asked).get("held", ())
+        )
 
 
 def record_stop(turn: Turn) -> dict[str, Any]:
@@ -85,18 +87,20 @@ def record_stop(turn: Turn) -> dict[str, Any]:
 def _end_holds(turn: Turn) -> None:
     """Let each held node replicate again whose host has a copy of its data, and make that part of the failure."""
     progress = turn.progress
-    nodes = held.with_copies(progress.held, [it for why in turn.whys for it in why.held])
-    if run_ids := {it.node: it.run_id for it in nodes if it.copy}:
+    nodes = held.with_copies(progress.held, [node for why in turn.whys for node in why.held])
+    if run_ids := {node.node: node.run_id for node in nodes if node.copy}:
         asked = {**turn.role_options("rewrite_config"), "_holds": {"run_ids": run_ids}}
         ended = turn.run_module("wait_for_servers", asked)
         faults = ended.get("faults") or dict.fromkeys(run_ids, parse(TaskResult, ended).reason)
         unsaved = ended.get("unsaved") or {}
-        nodes = [replace(it, fault=faults.get(it.node, it.fault), unsaved=unsaved.get(it.node, "")) for it in nodes]
-    is_outdated = progress.failure.startswith(tuple(it.cause for it in nodes))
+        nodes = [
+            replace(node, fault=faults.get(node.node, node.fault), unsaved=unsaved.get(node.node, "")) for node in nodes
+        ]
+    is_outdated = progress.failure.startswith(tuple(node.cause for node in nodes))
     earlier = "" if is_outdated else f"{progress.failure.strip().rstrip('.')}. "
     progress.failure = earlier + held.message(nodes)
-    second_masters = sorted({*progress.doubts.get("second_masters", ()), *(it.node for it in nodes)})
-    dumps = [it.copy for it in nodes if it.copy]
+    second_masters = sorted({*progress.doubts.get("second_masters", ()), *(node.node for node in nodes)})
+    dumps = [node.copy for node in nodes if node.copy]
     progress.doubts = {**progress.doubts, "second_masters": second_masters, "dumps": dumps}
 
 
@@ -121,7 +125,7 @@ def _left_behind(turn: Turn) -> str:
 
 
 def _stopped_units(record: Record) -> str:
-    units = ", ".join(f"{unit} on {host}" for host, them in record.dependents.items() for unit in them)
+    units = ", ".join(f"{unit} on {host}" for host, of_host in record.dependents.items() for unit in of_host)
     return units and f" systemd may have stopped {units} too, which resuming starts."
 
 

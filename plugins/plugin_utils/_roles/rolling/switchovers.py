@@ -32,8 +32,8 @@ def finish(turn: Turn) -> None:
     """Finish the switchovers that an interrupted run left half done."""
     record = turn.record
     drains = [
-        _drain(turn, hosts=[it["host"]], master_names=it["master_names"], prefer=it["prefer"])
-        for it in finishing_drains(record.pending)
+        _drain(turn, hosts=[options["host"]], master_names=options["master_names"], prefer=options["prefer"])
+        for options in finishing_drains(record.pending)
     ]
     rows = [move for drain in drains for move in drain.masters]
     turn.record = with_results(record, record.pending, rows, f"{turn.batch.attempt_id} finished", is_later=True)
@@ -78,7 +78,9 @@ def drain(turn: Turn) -> None:
         failure = _drain_failures(drain)
         rows = drain.masters if "masters" in drain.raw else turn.shown_moves
         turn.record = replace(_with_moves(turn, rows), is_drained=not failure)
-        turn.note_failure("drain", failure and ". ".join(it.rstrip(".") for it in (failure, *plan.obstacles)))
+        turn.note_failure(
+            "drain", failure and ". ".join(sentence.rstrip(".") for sentence in (failure, *plan.obstacles))
+        )
     turn.save(turn.record)
     turn.stop_if(turn.progress.stage, turn.progress.failure)
 

@@ -30,7 +30,7 @@ def takedown_refusal(groups: Sequence[MasterGroup], batch: Sequence[str], min_re
     for group in groups:
         if len({node.host for node in group.on(batch)}) > 1:
             return f"{together} cannot be taken down together: more than one of them has a node of {group.name}."
-    return " ".join(f"{together} cannot be taken down: {it}" for it in _reasons(groups, batch, min_replicas))
+    return " ".join(f"{together} cannot be taken down: {reason}" for reason in _reasons(groups, batch, min_replicas))
 
 
 def takedown_obstacles(groups: Sequence[MasterGroup], hosts: Sequence[str], min_replicas: int) -> list[str]:
@@ -39,7 +39,9 @@ def takedown_obstacles(groups: Sequence[MasterGroup], hosts: Sequence[str], min_
     for host in hosts:
         for reason in _reasons(groups, [host], min_replicas):
             hosts_by_reason.setdefault(reason, []).append(host)
-    return [f"{abridged(them)} cannot be taken down: {reason}" for reason, them in hosts_by_reason.items()]
+    return [
+        f"{abridged(alike_hosts)} cannot be taken down: {reason}" for reason, alike_hosts in hosts_by_reason.items()
+    ]
 
 
 def one_machine_obstacle(groups: Sequence[MasterGroup]) -> str:
@@ -53,9 +55,16 @@ def one_machine_obstacle(groups: Sequence[MasterGroup]) -> str:
 def replaced_sentinels(groups: Sequence[MasterGroup]) -> str:
     """Say how to get rid of the old ids that the Sentinels list with port 0 before Redis 7.0; empty if there are none."""
     hosts = abridged(
-        dict.fromkeys(host_part(it.address) for group in groups for it in group.sentinels if it.address.endswith(":0"))
+        dict.fromkeys(
+            host_part(sentinel.address)
+            for group in groups
+            for sentinel in group.sentinels
+            if sentinel.address.endswith(":0")
+        )
     )
-    asked = ",".join(dict.fromkeys(it.address for group in groups for it in group.sentinels if it.is_reachable))
+    asked = ",".join(
+        dict.fromkeys(sentinel.address for group in groups for sentinel in group.sentinels if sentinel.is_reachable)
+    )
     return hosts and (
         f"A Sentinel on {hosts} has come back with a new id, probably because its file was reset, and the others still "
         f"count the old one. Run `ansible-playbook redis_ha.sentinel.forget -e sentinels={asked}`, with your usual "
@@ -65,7 +74,7 @@ def replaced_sentinels(groups: Sequence[MasterGroup]) -> str:
 
 def _reasons(groups: Sequence[MasterGroup], batch: Sequence[str], min_replicas: int) -> list[str]:
     """Return at most one reason about Sentinels, and one about nodes. The master with the fewest nodes decides."""
-    touched = sorted((group for group in groups if group.touched_by(batch)), key=lambda it: len(it.nodes))
+    touched = sorted((group for group in groups if group.touched_by(batch)), key=lambda group: len(group.nodes))
     for group in touched:
         if not group.master:
             return [f"the Sentinels do not report one master of {group.name}."]
@@ -78,20 +87,20 @@ def _reasons(groups: Sequence[MasterGroup], batch: Sequence[str], min_replicas: 
             ]
     if alone := one_machine_obstacle([group for group in touched if group.on(batch)]):
         return [alone]
-    sentinels = (_too_few_sentinels(it, batch) or _too_few_matched_sentinels(it, batch) for it in touched)
-    replicas = (_too_few_replicas(it, batch, min_replicas) for it in touched)
+    sentinels = (_too_few_sentinels(group, batch) or _too_few_matched_sentinels(group, batch) for group in touched)
+    replicas = (_too_few_replicas(group, batch, min_replicas) for group in touched)
     return [reason for kind in (sentinels, replicas) if (reason := next(filter(None, kind), ""))]
 
 
 def _too_few_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
-    others, total = [it for it in group.sentinels if it.host not in batch], len(group.sentinels)
-    left = sum(it.is_reachable for it in others)
+    others, total = [sentinel for sentinel in group.sentinels if sentinel.host not in batch], len(group.sentinels)
+    left = sum(sentinel.is_reachable for sentinel in others)
     if len(others) == total or left >= group.needed:
         return ""
     if replaced := replaced_sentinels([group]):
         remedy = replaced
     elif len(others) >= group.needed:
-        remedy = f"First bring back {', '.join(it.address for it in others if not it.is_reachable)}."
+        remedy = f"First bring back {', '.join(sentinel.address for sentinel in others if not sentinel.is_reachable)}."
     elif group.known > total:
         remedy = (
             f"One of them counts {group.known}, perhaps because it has two addresses for a peer. "

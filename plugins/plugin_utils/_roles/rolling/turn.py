@@ -166,7 +166,7 @@ class Turn:
 
     def with_dependents(self, record: Record) -> Record:
         """Return the state with the units that a resumed run must start, as long as the servers are not back."""
-        told = {host: it.dependents for host, it in self.restarts.items() if it.dependents}
+        told = {host: restart.dependents for host, restart in self.restarts.items() if restart.dependents}
         return replace(record, dependents={**record.dependents, **told}) if self.progress.down_since_s else record
 
     def note_run_ids(self) -> None:
@@ -175,7 +175,7 @@ class Turn:
             progress, now = self.progress, run_ids(groups)
             progress.run_ids = {**now, **progress.run_ids}
             masters = (group.master for group in groups if group.master in now)
-            progress.masters = {it: progress.masters.get(it, now[it]) for it in masters}
+            progress.masters = {master: progress.masters.get(master, now[master]) for master in masters}
 
     def groups(self, topology: Topology) -> list[MasterGroup]:
         return self.batch.groups(topology.masters, self.record)

@@ -33,7 +33,7 @@ ASK_HOST_AFTER_S = 20.0
 def wait_for_aof(turn: Turn) -> None:
     """Wait for append-only files once more, because a former master may have needed a full resync."""
     if (_enable_aof(turn) or turn.plan.moves) and await_aof(turn, turn.topology(), "drain"):
-        names = ", ".join(it.name for it in turn.groups(turn.topology()) if it.master_on(turn.batch.hosts))
+        names = ", ".join(group.name for group in turn.groups(turn.topology()) if group.master_on(turn.batch.hosts))
         moved_back = f"the master of {names} moved back to this host during the wait for an append-only file"
         turn.stop_if("drain", names and moved_back)
 
@@ -78,7 +78,7 @@ def verify(turn: Turn) -> None:
 
     If the wait sees no progress for ``ASK_HOST_AFTER_S``, the role asks the hosts why, and ``verify_again`` goes on.
     """
-    if any(it.dependents for it in turn.restarts.values()):
+    if any(restart.dependents for restart in turn.restarts.values()):
         # The wait may be interrupted.
         turn.save(turn.with_dependents(turn.record))
     wait = _wait(turn, turn.options["timeout"], min(ASK_HOST_AFTER_S, turn.options["stall_timeout"]))
@@ -92,7 +92,7 @@ def verify(turn: Turn) -> None:
 
 def verify_again(turn: Turn) -> None:
     """Go on with ``verify``, unless a host shows that a server which does not answer will not come back."""
-    if lost := [it for why in turn.whys for it in why.given_up if it in turn.progress.silent]:
+    if lost := [server for why in turn.whys for server in why.given_up if server in turn.progress.silent]:
         turn.stop_if("wait", f"{', '.join(lost)} will not come back without help")
     left_s = max(1.0, turn.options["timeout"] - turn.progress.late_s)
     _judge(turn, _wait(turn, left_s, max(1.0, turn.options["stall_timeout"] - ASK_HOST_AFTER_S)))
@@ -115,9 +115,9 @@ def _judge(turn: Turn, wait: Result) -> None:
     if turn.options["postcheck"]:
         health = turn.check_health(turn.plan.touched, "after")
         # The user's last tasks may still make the Sentinels forget an old id.
-        groups = turn.batch.groups({it.item: it.snapshot for it in health}, turn.record)
+        groups = turn.batch.groups({result.item: result.snapshot for result in health}, turn.record)
         waivers = [*turn.batch.waivers, *["sentinels_reachable"] * bool(replaced_sentinels(groups))]
-        failed = (f"{it.item}: {text}" for it in health for text in failed_checks(it, waivers))
+        failed = (f"{result.item}: {text}" for result in health for text in failed_checks(result, waivers))
         turn.stop_if("postcheck", "; ".join(failed))
     turn.stop_if(turn.progress.stage, turn.progress.failure)
     if turn.options["after_tasks"]:

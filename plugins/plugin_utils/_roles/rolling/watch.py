@@ -31,15 +31,15 @@ def request(
     def is_in(files: Mapping[str, Sequence[str]], node: Node) -> bool:
         return node.config_file in files.get(node.host, ())
 
-    nodes = [node for them in by_master.values() for node in them]
+    nodes = [node for of_master in by_master.values() for node in of_master]
     gated = [node for node in nodes if REFUSED_CLIENTS not in waivers and not is_in(edits.lent, node)]
     return {
-        "nodes": {name: [node.address for node in them] for name, them in by_master.items()},
+        "nodes": {name: [node.address for node in of_master] for name, of_master in by_master.items()},
         "gated": [node.address for node in gated],
         "unsaved": [
-            it.address for it in gated if not (it.config_file and rewrite_config) or is_in(edits.read_only, it)
+            node.address for node in gated if not (node.config_file and rewrite_config) or is_in(edits.read_only, node)
         ],
-        "roleless": [it.address for it in gated if is_in(edits.roleless, it)],
+        "roleless": [node.address for node in gated if is_in(edits.roleless, node)],
     }
 
 
@@ -65,7 +65,7 @@ def lines(wait: Result) -> list[str]:
 def doubts(wait: Result) -> dict[str, list[str]]:
     """Return the nodes that may have lost writes, by the key under which a visit in the state file records them."""
     found = {
-        key: [node for node, it in wait.get("returns", {}).items() if it in kinds] for key, kinds in _DOUBTS.items()
+        key: [node for node, kind in wait.get("returns", {}).items() if kind in kinds] for key, kinds in _DOUBTS.items()
     }
     found["second_masters"] += wait.get("second_masters") or ()
     return {key: nodes for key, nodes in found.items() if nodes}

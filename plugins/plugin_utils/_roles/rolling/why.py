@@ -102,12 +102,12 @@ class Why:
 def question(look: Look, age_s: float) -> dict[str, Any]:
     """Return the option ``why`` of the module ask_host for a host whose maintenance began ``age_s`` ago."""
     servers = []
-    for it in look.servers:
-        service, container = look.service_of(it), look.containers.get(it)
+    for server in look.servers:
+        service, container = look.service_of(server), look.containers.get(server)
         names = {"unit": "", "container": container.container if container else ""}
         names["container" if is_container(service) else "unit"] = service
         servers.append(
-            {**names, "port": it.port, "file": it.config_file, "mounts": container.mount if container else {}}
+            {**names, "port": server.port, "file": server.config_file, "mounts": container.mount if container else {}}
         )
     return {"age_s": int(age_s) + 1, "servers": servers}
 
@@ -115,16 +115,20 @@ def question(look: Look, age_s: float) -> dict[str, Any]:
 def read_why(look: Look, answers: Sequence[object], run_began_s: str) -> Why:
     """Read the module's answer, which has an entry for each server."""
     seen = {server: parse(Seen, answer) for server, answer in zip(look.servers, answers)}
-    moved = {server: text for server, it in seen.items() if (text := _new_address(look, server, it))}
-    causes = (moved.get(server) or _cause(server, in_words(look.service_of(server)), it) for server, it in seen.items())
+    moved = {server: text for server, shown in seen.items() if (text := _new_address(look, server, shown))}
+    causes = (
+        moved.get(server) or _cause(server, in_words(look.service_of(server)), shown) for server, shown in seen.items()
+    )
     return Why(
         run_began_s,
         causes=tuple(filter(None, causes)),
-        down=tuple(server.address for server, it in seen.items() if it.is_down or server in moved),
+        down=tuple(server.address for server, shown in seen.items() if shown.is_down or server in moved),
         given_up=tuple(
-            server.address for server, it in seen.items() if it.has_given_up or it.is_looping or server in moved
+            server.address
+            for server, shown in seen.items()
+            if shown.has_given_up or shown.is_looping or server in moved
         ),
-        is_starting=any(it.is_starting for it in seen.values()),
+        is_starting=any(shown.is_starting for shown in seen.values()),
     )
 
 
@@ -136,7 +140,9 @@ def _new_address(look: Look, server: Server, seen: Seen) -> str:
     old, now = ipaddress.ip_address(host), list(map(ipaddress.ip_interface, seen.address))
     # A resumed run has not seen the container at its old address, but that is still in the container's network.
     had_it = server in look.containers and host in look.containers[server].alias
-    new = [it.ip for it in now if old in it.network or (had_it and it.version == old.version)]
+    new = [
+        interface.ip for interface in now if old in interface.network or (had_it and interface.version == old.version)
+    ]
     if not new or old in new:
         return ""
     return (
