@@ -373,9 +373,11 @@ def _counted_as(move: Move, role: str) -> str:
 def _count(moves: Sequence[Move], window: Window) -> str:
     counts = Counter(_counted_as(move, window.role) for move in moves)
     moved, planned = counts.pop("switched", 0), counts.pop("planned", 0)
-    parts = [
-        f"{number} move{'s' * (number != 1)}{how}" for number, how in ((moved, ""), (planned, " planned")) if number
-    ]
+    parts = []
+    if moved:
+        parts.append(counted(moved, "move"))
+    if planned:
+        parts.append(f"{counted(planned, 'move')} planned")
     parts += [f"{number} {outcome.replace('_', ' ')}" for outcome, number in sorted(counts.items())]
     if not parts:
         return "No switchover was recorded." if window.failure else "No master was moved."
@@ -455,7 +457,10 @@ def failed_outcome(verdict: Verdict, description: Result) -> str:
     # The failure may be that of a user's hook, in whose result ``error`` can be anything.
     known = {row.code for row in ERRORS.values()}
     codes = list(dict.fromkeys(code for code in map(str, found) if code in known))
-    return f"{outcome} (error code{'s' * (len(codes) > 1)} {', '.join(codes)})" if codes else str(outcome)
+    if not codes:
+        return str(outcome)
+    noun = "error codes" if len(codes) > 1 else "error code"
+    return f"{outcome} ({noun} {', '.join(codes)})"
 
 
 def labelled(label: str, text: str) -> str:

@@ -106,9 +106,9 @@ class Container:
     @property
     def obstacle(self) -> str:
         """Say why the run does not restart it, as the rest of a sentence; empty if it does."""
-        others = [name for name in self.other if not _WRAPPER.fullmatch(name)] + ["another server"] * (
-            len(self.server) > 1
-        )
+        others = [name for name in self.other if not _WRAPPER.fullmatch(name)]
+        if len(self.server) > 1:
+            others.append("another server")
         if self.manager:
             return f"which {self.manager} manages"
         if others:
@@ -177,5 +177,8 @@ def container_of(address: str, pid: int, containers: Sequence[Container], is_hos
     ]
     exact = [container for container, bound in on_host if bound == host]
     reachable = [container for container, bound in on_host if not (bound and is_loopback(bound))]
-    found = {container.id: container for container in direct or (exact or reachable) * is_hosts_address}
+    candidates = direct
+    if not direct and is_hosts_address:
+        candidates = exact or reachable
+    found = {container.id: container for container in candidates}
     return found.popitem()[1] if len(found) == 1 else None

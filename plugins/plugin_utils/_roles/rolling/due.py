@@ -184,7 +184,11 @@ def _of_programs(look: Look) -> str:
     are_stale = _are_stale(look, of_silent=True)
     if any(are_stale) or set(services_to_restart(look)) & set(look.facts.outdated):
         return _REPLACED
-    return _NOT_KNOWN if None in are_stale else _STOPPED if len(are_stale) < len(look.servers) else ""
+    if None in are_stale:
+        return _NOT_KNOWN
+    if len(are_stale) < len(look.servers):
+        return _STOPPED
+    return ""
 
 
 def _with_changes(

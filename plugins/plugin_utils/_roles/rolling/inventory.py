@@ -149,7 +149,8 @@ def wanted_hosts(asked: Any, named: Sequence[str], inventory: Sequence[str], fou
     unknown = [node.address for group in found for node in group.nodes if not node.host]
     unknown += [sentinel.address for group in found for sentinel in group.sentinels if not sentinel.host]
     how = "If Sentinel knows a host by another address than Ansible does, set redis_ha_address for that host"
-    how += f", to the right one of {abridged(sorted(set(map(host_part, unknown))), 20)}" if unknown else ""
+    if unknown:
+        how += f", to the right one of {abridged(sorted(set(map(host_part, unknown))), 20)}"
     if not chosen:
         source = "rolling_hosts" if listed(asked) else "the inventory"
         how = how if set(inventory) - {"localhost"} else "Add -i with an inventory of the Redis hosts"

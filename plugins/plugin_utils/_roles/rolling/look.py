@@ -272,7 +272,8 @@ def questions(look: Look, planned: Look) -> dict[str, object]:
     upgraded = look.servers if look.kind.installs else ()
     owners = list(map(planned.package_of, upgraded))
     # A release before 2.0 has not noted the package of a server that is now stopped. It is named like its service.
-    owners += look.restarts if any(not (server.pid or server.package) for server in upgraded) else ()
+    if any(not (server.pid or server.package) for server in upgraded):
+        owners += look.restarts
     return {
         "pids": [str(server.pid) for server in look.servers if server.pid],
         "services": list(dict.fromkeys([*look.restarts, *units, *USUAL_SERVICES])),
@@ -298,12 +299,14 @@ def services_to_restart(look: Look) -> list[str]:
     if not look.facts.systemd:
         own = {server: name for server in look.servers if is_container(name := look.own_unit(server))}
         needed = {server.default_service for server in look.servers if server not in own}
-        needed |= {SENTINEL_SERVICE} if look.unmatched_pids and SENTINEL_SERVICE in look.running else set()
+        if look.unmatched_pids and SENTINEL_SERVICE in look.running:
+            needed.add(SENTINEL_SERVICE)
         return [*own.values(), *(name for name in look.restarts if name in needed)]
     # A default unit goes before the own ones. If they are part of it, they restart with it, and need no second restart.
     servers = sorted(look.servers, key=lambda server: (server.is_sentinel, bool(look.own_unit(server))))
     found = list(map(look.service_of, servers))
-    found += [look.unit_of(SENTINEL_SERVICE)] * (look.facts.other.get(SENTINEL_SERVICE) in look.unmatched_pids)
+    if look.facts.other.get(SENTINEL_SERVICE) in look.unmatched_pids:
+        found.append(look.unit_of(SENTINEL_SERVICE))
     return list(dict.fromkeys(filter(None, found)))
 
 
@@ -383,11 +386,9 @@ def containers_left_at_boot(look: Look) -> list[str]:
     found = []
     for server in sorted(look.servers, key=lambda server: server.is_sentinel):
         if container := look.containers.get(server):
-            found += (
-                []
-                if container.owner or container.suspect or container.manager or container.starts_at_boot
-                else [container.container]
-            )
+            may_start = container.owner or container.suspect or container.manager or container.starts_at_boot
+            if not may_start:
+                found.append(container.container)
         elif is_container(server.unit):
             # A stopped container shows nothing.
             found.append(server.unit)

@@ -278,12 +278,11 @@ def seen_by_plan(
 
 def seen_from_hosts(nodes: Iterable[Node], answers: Iterable[Answer]) -> Stock:
     """Return whether each node may write to its ``dir``, and ``rewrite`` its file, from a look at its host."""
-    files = {
-        (answer.item.host, file): {
-            "dir": ("dir",) * (file in answer.files.can_save),
-            "rewrite": ("rewrite",) * (file not in answer.files.read_only),
-        }
-        for answer in answers
-        for file in (*answer.files.can_save, *answer.files.cannot_save)
-    }
+    files: dict[tuple[str, str], dict[str, tuple[str, ...]]] = {}
+    for answer in answers:
+        for file in (*answer.files.can_save, *answer.files.cannot_save):
+            files[answer.item.host, file] = {
+                "dir": ("dir",) if file in answer.files.can_save else (),
+                "rewrite": () if file in answer.files.read_only else ("rewrite",),
+            }
     return Stock({node.address: files[key] for node in nodes if (key := (node.host, node.config_file)) in files})

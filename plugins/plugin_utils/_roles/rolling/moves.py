@@ -61,8 +61,11 @@ def with_results(record: Record, intents: Sequence[Move], rows: Sequence[Move], 
     for begun in (move for move in intents if move.name in by_name):
         row = by_name[begun.name]
         made = completed(begun, row.old_master) if is_later else None
-        found += [made] if made else []
-        settled += [begun] if made or row.moved or not (is_later and row.needs_attention) else []
+        if made:
+            found.append(made)
+        may_be_half_done = is_later and row.needs_attention
+        if made or row.moved or not may_be_half_done:
+            settled.append(begun)
     new = [row.with_run_id(f"{run} {row.outcome}") if run else row for row in concerned(rows)]
     known = {move.id for move in record.moves if move.id}
     return replace(

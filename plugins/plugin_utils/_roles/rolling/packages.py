@@ -62,7 +62,7 @@ def planned(look: Look) -> str:
     versions = {name: (facts.installed.get(name), facts.available.get(name)) for name in (*own, *others)}
     parts = []
     for (old, new), names in grouped(versions.items()).items():
-        lists = " in the host's present lists, which the run refreshes" * (not look.has_asked_packages)
+        lists = "" if look.has_asked_packages else " in the host's present lists, which the run refreshes"
         unchanged = f" ({old}, nothing newer{lists})" if old else ""
         parts.append(", ".join(names) + (f" from {old} to {new}" if old and new else unchanged))
     return f"upgrades {', and '.join(parts) or 'its packages'}" if parts or look.has_default_packages else ""
@@ -71,7 +71,9 @@ def planned(look: Look) -> str:
 def installed_line(host: str, old: Versions, look: Look) -> list[str]:
     """Say what the upgrade of a host has installed. ``old`` has the versions before, and ``look`` those after it."""
     left = [f"{name} {version}" for name, version in look.facts.available.items()]
-    parts = [*_changes(old, look.facts.installed), *[f"still not installed: {', '.join(left)}"] * bool(left)]
+    parts = _changes(old, look.facts.installed)
+    if left:
+        parts.append(f"still not installed: {', '.join(left)}")
     return [f"{host}: {'; '.join(parts)}"] if parts else []
 
 
@@ -95,5 +97,6 @@ def _changes(old: Versions, new: Versions) -> list[str]:
             found.append(f"nothing new was installed for {', '.join(names)} ({now})")
         else:
             found.append(f"{', '.join(names)} {now} {'were' if names[1:] else 'was'} installed")
-            found[-1] += f", instead of {before}" if before else ""
+            if before:
+                found[-1] += f", instead of {before}"
     return found

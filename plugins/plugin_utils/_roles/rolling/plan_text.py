@@ -29,17 +29,17 @@ def summary(groups: Sequence[MasterGroup], hosts: Sequence[str], looks: Mapping[
     looks_first = any(
         look.kind.installs and not (look.has_before_tasks or look.has_asked_packages) for look in looks.values()
     )
-    sentences = [
-        f"A real run would maintain these hosts in turn: {abridged(hosts)}.",
-        *(
-            f"On {abridged(alike_hosts) if len(work) > 1 else 'each'}, it {' and '.join(actions)}."
-            for actions, alike_hosts in work.items()
-            if actions
-        ),
-        *["It would leave out the hosts that turn out to be up to date."] * looks_first,
-        *[f"It would move {abridged(masters)}."] * bool(masters),
-        *[_FAILBACK] * give_back,
-    ]
+    sentences = [f"A real run would maintain these hosts in turn: {abridged(hosts)}."]
+    for actions, alike_hosts in work.items():
+        if actions:
+            where = abridged(alike_hosts) if len(work) > 1 else "each"
+            sentences.append(f"On {where}, it {' and '.join(actions)}.")
+    if looks_first:
+        sentences.append("It would leave out the hosts that turn out to be up to date.")
+    if masters:
+        sentences.append(f"It would move {abridged(masters)}.")
+    if give_back:
+        sentences.append(_FAILBACK)
     caveat = [_UNSEEN_EDITS] if any(look.kind.compares for look in looks.values()) else []
     return " ".join([*sentences, *caveat] if hosts else caveat)
 
@@ -59,7 +59,11 @@ def plan_lines(
         for host in batch:
             parts = [_switchovers(groups, host), *(_work(looks[host]) if host in looks else ())]
             lines.append(f"{number:>3}. {host}: {'; '.join(parts)}")
-    return [*(lines or ["every host is done"] * (not record.skipped)), *[_FAILBACK] * give_back]
+    if not lines and not record.skipped:
+        lines.append("every host is done")
+    if give_back:
+        lines.append(_FAILBACK)
+    return lines
 
 
 def _switchovers(groups: Sequence[MasterGroup], host: str) -> str:

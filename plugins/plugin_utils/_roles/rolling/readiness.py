@@ -102,7 +102,7 @@ def _access_finding(look: Look) -> Finding:
         password = "correct the password in the machine credential" if look.is_job else "add --ask-become-pass"
         remedy = f"Check sudo, or {password}."
         return Finding(f"{needs}, but a command with become has failed ({why}). {remedy}", is_sure)
-    remedy = " Install Python, or correct ansible_python_interpreter." * (look.fault == Fault.PYTHON)
+    remedy = " Install Python, or correct ansible_python_interpreter." if look.fault == Fault.PYTHON else ""
     return Finding(f"{needs}, but a module has failed there ({why}).{remedy}")
 
 
@@ -123,9 +123,10 @@ def _other_machine(look: Look, groups: Sequence[MasterGroup], host: str, waivers
         return []
     masters = [node for node in nodes if any(node.address == group.master for group in groups)]
     found = (masters or nodes)[0]
+    risk = " A restart there, without a switchover, can lose writes." if masters else ""
     text = (
         f"Ansible's login ends on the machine of the {'master' if masters else 'replica'} {found.address}, which belongs"
-        f" to {found.host}.{' A restart there, without a switchover, can lose writes.' * bool(masters)}"
+        f" to {found.host}.{risk}"
         " Correct ansible_host, redis_ha_address or your SSH configuration."
     )
     if look.maintenance in READY_MADE or "host_login" in waivers:

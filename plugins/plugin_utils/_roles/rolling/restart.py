@@ -108,6 +108,9 @@ def _describe(unit: str, seen: Standing) -> str:
     parts = [f"{unit} has not {'stopped' if seen.state == 'deactivating' else 'started'} yet"]
     if seen.folder:
         parts[0] += f", and is {'' if seen.saving else 'not '}saving its data"
-        parts += [] if seen.free_kb is None else [f"{seen.folder} has {seen.free_kb // 1024:,} MB free"]
-    parts += [f'Its last status was "{seen.status.rstrip(".")}"'] if seen.status else []
+        if seen.free_kb is not None:
+            parts.append(f"{seen.folder} has {seen.free_kb // 1024:,} MB free")
+    if seen.status:
+        status = seen.status.rstrip(".")
+        parts.append(f'Its last status was "{status}"')
     return f"{'. '.join(parts)}."

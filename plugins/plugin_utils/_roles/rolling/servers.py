@@ -97,13 +97,11 @@ def sentences(outcomes: Iterable[Outcome], done: Collection[str], out_of_turn: S
 
     The servers in ``out_of_turn`` have restarted while another host was maintained.
     """
-    told = [f"Restarted during the turn of another host: {', '.join(out_of_turn)}."] * bool(out_of_turn)
-    return [
-        *_by_verdict(
-            [outcome for outcome in outcomes if outcome.restarted or outcome.address not in out_of_turn], done
-        ),
-        *told,
-    ]
+    in_turn = [outcome for outcome in outcomes if outcome.restarted or outcome.address not in out_of_turn]
+    told = _by_verdict(in_turn, done)
+    if out_of_turn:
+        told.append(f"Restarted during the turn of another host: {', '.join(out_of_turn)}.")
+    return told
 
 
 def _by_verdict(outcomes: Iterable[Outcome], done: Collection[str]) -> list[str]:

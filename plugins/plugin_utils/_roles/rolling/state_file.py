@@ -214,13 +214,11 @@ def _as_json(value: Any) -> Any:
         return list(map(_as_json, value))
     if isinstance(value, Mapping):
         return {key: _as_json(part) for key, part in value.items()}
-    return (
-        value.as_result()
-        if isinstance(value, Move)
-        else asdict(value)
-        if isinstance(value, (Outcome, Difference))
-        else value
-    )
+    if isinstance(value, Move):
+        return value.as_result()
+    if isinstance(value, (Outcome, Difference)):
+        return asdict(value)
+    return value
 
 
 def _invalid_state_error(cause: str) -> StateFileError:

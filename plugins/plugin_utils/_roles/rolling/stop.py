@@ -110,16 +110,19 @@ def _cause(turn: Turn) -> str:
     is_explained = turn.progress.stage == "wait" and any(why.down for why in turn.whys)
     # If a node has taken writes as a second master, the wait's message is no guess, and says how to keep them.
     if "second_masters" in turn.progress.doubts:
-        # The log of a held node shows only the hold, as a refused login.
-        causes *= is_explained
+        if not is_explained:
+            # The log of a held node shows only the hold, as a refused login.
+            causes = ""
     elif is_explained:
         return causes
     return f"{causes}{turn.progress.failure.strip().rstrip('.')}. "
 
 
 def _left_behind(turn: Turn) -> str:
+    left = []
     # A stop for a harmed replica has told of its cordon already.
-    left = ["its cordon"] * (turn.progress.is_cordoned and turn.progress.stage != "takeover")
+    if turn.progress.is_cordoned and turn.progress.stage != "takeover":
+        left.append("its cordon")
     left += [f"two lines with the node's role at the end of {file}" for file in turn.progress.lent]
     return f" The run has left {' and '.join(left)}, which resuming removes." if left else ""
 

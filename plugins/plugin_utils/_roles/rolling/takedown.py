@@ -112,9 +112,12 @@ def _too_few_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
         # Each further Sentinel also raises the majority by a half.
         more = max(group.needed - len(others), total + 1 - 2 * len(others))
         remedy = f"Add {counted(more, 'Sentinel')} on {'another host' if more == 1 else 'other hosts'}."
-        price = "a dead master is not replaced" + ", and clients find no Sentinel" * (not others)
+        price = "a dead master is not replaced"
+        if not others:
+            price += ", and clients find no Sentinel"
         remedy += f" Or add {QUORUM} to waivers: while this host is down, {price}."
-        remedy += " Or leave this host out of rolling_hosts, to maintain only the nodes." * (not group.on(batch))
+        if not group.on(batch):
+            remedy += " Or leave this host out of rolling_hosts, to maintain only the nodes."
     return f"{left} of {total} Sentinels of {group.name} would be left, and {group.needed} are needed. {remedy}"
 
 
@@ -134,10 +137,11 @@ def _too_few_matched_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
     left = len(staying) - at_risk
     if not (silent and at_risk) or left >= group.needed:
         return ""
+    noun = "Sentinels" if len(silent) > 1 else "Sentinel"
     return (
         f"{with_verb(silent, 'does', 'do')} not answer, and no inventory host matches {', '.join(unmatched)}, so "
         f"only {left} of {len(group.sentinels)} Sentinels of {group.name} may be left, and {group.needed} are needed. "
-        f"Bring back the unreachable Sentinel{'s' * (len(silent) > 1)}. Or set redis_ha_address for the hosts of the "
+        f"Bring back the unreachable {noun}. Or set redis_ha_address for the hosts of the "
         "unmatched Sentinels, or add those hosts."
     )
 
@@ -149,8 +153,9 @@ def _too_few_replicas(group: MasterGroup, batch: Sequence[str], min_replicas: in
     if not group.on(batch) or left >= max(min_replicas, 0):
         return ""
     missing = ", ".join(node.address for node in group.nodes if node.host not in batch and not node.is_eligible)
-    price = " While a host is down, new writes then have no second copy, and Sentinel cannot replace the master."
-    advice = f"Add a replica, or set rolling_min_replicas={left}.{price * (left == 0)}"
+    advice = f"Add a replica, or set rolling_min_replicas={left}."
+    if left == 0:
+        advice += " While a host is down, new writes then have no second copy, and Sentinel cannot replace the master."
     advice = f"First bring back {missing}; the playbook status says how." if missing else advice
     if left < 0:
         return f"no node of {group.name} that is in sync would be left. {advice if missing else 'Add a replica.'}"

@@ -190,7 +190,9 @@ class Turn:
 
     def check_health(self, names: Sequence[str], phase: str, **more: Any) -> list[Health]:
         """Run the checks of health_check for all these masters in one run of a module."""
-        arguments = self.role_options("max_lag_bytes", *["min_sentinels"] * bool(self.options["min_sentinels"]))
+        arguments = self.role_options("max_lag_bytes")
+        if self.options["min_sentinels"]:
+            arguments |= self.role_options("min_sentinels")
         arguments["_health"] = {"master_names": list(names), "phase": phase, "patience_s": 3, **more}
         result = self.run_module("status_info", arguments) if names else {}
         # The key is missing if Ansible could not even start the module.

@@ -116,7 +116,9 @@ def _judge(turn: Turn, wait: Result) -> None:
         health = turn.check_health(turn.plan.touched, "after")
         # The user's last tasks may still make the Sentinels forget an old id.
         groups = turn.batch.groups({result.item: result.snapshot for result in health}, turn.record)
-        waivers = [*turn.batch.waivers, *["sentinels_reachable"] * bool(replaced_sentinels(groups))]
+        waivers = list(turn.batch.waivers)
+        if replaced_sentinels(groups):
+            waivers.append("sentinels_reachable")
         failed = (f"{result.item}: {text}" for result in health for text in failed_checks(result, waivers))
         turn.stop_if("postcheck", "; ".join(failed))
     turn.stop_if(turn.progress.stage, turn.progress.failure)

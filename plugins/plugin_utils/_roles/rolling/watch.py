@@ -50,8 +50,10 @@ def refusal(started: Result) -> str:
     if started.get("is_unlocked"):
         return "the run has lost its lock, and CLIENT LIST does not show it although it was taken again"
     endangered = started.get("endangered", {})
+    if not endangered:
+        return ""
     causes = (f"{node} does not save its role, and {clients}" for node, clients in endangered.items())
-    return "; ".join(causes) + bool(endangered) * (
+    return "; ".join(causes) + (
         ". If it restarts as a second master, their writes can be lost. Point these clients to the master, or stop "
         f"them. Until then, the failback gives them their master back. To restart anyway, add {REFUSED_CLIENTS} to waivers."
     )

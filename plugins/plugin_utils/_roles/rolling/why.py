@@ -153,7 +153,9 @@ def _new_address(look: Look, server: Server, seen: Seen) -> str:
 
 
 def _cause(server: Server, service: str, seen: Seen) -> str:
-    sentences = [f"{server.address} is down: {_standing(service, seen)}"] * seen.is_down
+    sentences = []
+    if seen.is_down:
+        sentences.append(f"{server.address} is down: {_standing(service, seen)}")
     if seen.has_given_up and seen.listens:
         sentences.append(f"Another process listens on the port of {server.address}, and {_standing(service, seen)}")
     if seen.loses_password:
@@ -178,5 +180,6 @@ def _standing(service: str, seen: Seen) -> str:
         return f"systemd has not started {service}, because a condition of that unit is not met."
     if seen.result in ("", "success"):
         return f"systemd is still starting {service}." if seen.is_starting else f"{service} is stopped."
-    again = ", and is being started again" * ("auto-restart" in seen.state)
-    return f"{service} has failed ({seen.result}){again}.{_TIMEOUT * (seen.result == 'timeout')}"
+    again = ", and is being started again" if "auto-restart" in seen.state else ""
+    advice = _TIMEOUT if seen.result == "timeout" else ""
+    return f"{service} has failed ({seen.result}){again}.{advice}"
