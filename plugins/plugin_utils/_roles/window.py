@@ -37,6 +37,8 @@ OPTIONAL_KEYS = (
 )
 """What a role may say of its run, besides ``role`` and ``guard``."""
 _MESSAGES = ("msg", "failure", "hook_warnings", "notes", "task")
+_KEYS_OF_AN_END = ("masters", "outcome", "error")
+"""A module's result has at least one of these keys, unless the module was cut short."""
 
 
 @dataclass(frozen=True)
@@ -141,27 +143,33 @@ def read_window(description: Result, master_name: str = "", check_mode: bool = F
     results = [result for result in map(unless_skipped, description.get("results") or ()) if result]
     moves = read_moves(results, master_name)
     state = description.get("state") or {}
-    check_mode = check_mode or bool(description.get("only_plans"))
+    if description.get("only_plans"):
+        check_mode = True
+    if not check_mode:
+        moves = [_not_begun(move) if move.outcome == "planned" else move for move in moves]
     return parse(
         Window,
         description,
         check_mode=check_mode,
-        moves=tuple(_not_begun(move) if move.outcome == "planned" and not check_mode else move for move in moves),
-        recorded=tuple(map(read_move, state.get("moves") or ())),
+        moves=tuple(moves),
         failure=failure_of(description.get("failure")) or _erased_edits(state),
-        is_open_ended=any(not {"masters", "outcome", "error"} & result.keys() for result in results),
-        hosts=tuple(state.get("hosts") or ()),
-        done=tuple(state.get("done") or ()),
-        skipped=tuple(state.get("skipped") or ()),
-        left_out=tuple(state.get("left_out") or ()),
-        down_servers=tuple(state.get("down_servers") or ()),
-        in_hand=tuple(state.get("in_hand") or ()),
-        visits=tuple(state.get("visits") or ()),
-        servers=tuple(parse(Outcome, row) for row in state.get("servers") or ()),
-        has_unsure_roles=bool(state.get("has_unsure_roles")),
-        maintenance=state.get("maintenance") or "",
-        **{key: state.get(key) or {} for key in ("packages", "installed", "old_images", "images", "settings")},
+        is_open_ended=any(result.keys().isdisjoint(_KEYS_OF_AN_END) for result in results),
+        **_fields_from_state(state),
     )
+
+
+def _fields_from_state(state: Result) -> dict[str, Any]:
+    """Return the fields of ``Window`` that come from the state file of a rolling maintenance."""
+    lists = ("hosts", "done", "skipped", "left_out", "down_servers", "in_hand", "visits")
+    mappings = ("packages", "installed", "old_images", "images", "settings")
+    return {
+        "recorded": tuple(map(read_move, state.get("moves") or ())),
+        "servers": tuple(parse(Outcome, row) for row in state.get("servers") or ()),
+        "has_unsure_roles": bool(state.get("has_unsure_roles")),
+        "maintenance": state.get("maintenance") or "",
+        **{key: tuple(state.get(key) or ()) for key in lists},
+        **{key: state.get(key) or {} for key in mappings},
+    }
 
 
 def _erased_edits(state: Result) -> str:
@@ -256,8 +264,8 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
     moves = (*earlier, *own)
     harms = _harms(window)
     # The maintenance of a host that has failed may have cost writes, of which no switchover knows.
-    is_open_ended = window.is_open_ended or any(harms) or bool(window.failure and _hosts(window))
-    versions = {**window.packages, **window.installed}
+    has_failed_maintenance = bool(window.failure and window.hosts)
+    is_open_ended = window.is_open_ended or any(harms) or has_failed_maintenance
     sentences = (
         *harms,
         loss_warning(move.name for move in moves if move.may_have_lost),
@@ -265,20 +273,41 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
         window.summary or _hosts(window),
         *changed_settings.sentences(window.settings, has_restarted=bool(window.hosts)),
         *_left_alone(window),
-        _count(moves, window) if moves or not window.failure or window.is_open_ended else _reason(window),
-        f"That includes {counted(len(earlier), 'switchover')} of an interrupted run." if earlier else "",
+        _count_or_reason(moves, window),
+        _earlier_switchovers(earlier),
         *cost(moves, is_open_ended, window.has_unsure_roles),
         *packages.sentences(window.packages, window.installed, window.done),
         *servers.image_sentences(window.servers, window.old_images, window.images),
         *servers.sentences(window.servers, window.done, _nodes_in_visits(window, "restarted_elsewhere")),
-        servers.unlike_builds(window.servers, window.done)
-        or packages.unlike_versions(versions, (*window.done, *window.skipped))
-        if kind_of(window.maintenance).installs
-        else "",
+        _uneven_upgrade(window),
         window.postscript,
         *(f"Note: {note.removesuffix('.')}." for note in window.notes),
     )
     return Verdict(window, _outcome(own, window), tuple(filter(None, sentences)), tuple(earlier), tuple(own))
+
+
+def _count_or_reason(moves: Sequence[Move], window: Window) -> str:
+    """Count the moves. If a run has failed and is known to have none, give its error instead."""
+    may_have_moves = bool(moves) or window.is_open_ended
+    if window.failure and not may_have_moves:
+        return _reason(window)
+    return _count(moves, window)
+
+
+def _earlier_switchovers(earlier: Sequence[Move]) -> str:
+    if not earlier:
+        return ""
+    return f"That includes {counted(len(earlier), 'switchover')} of an interrupted run."
+
+
+def _uneven_upgrade(window: Window) -> str:
+    """Warn if an upgrade has left the servers on different builds, or else the hosts with different packages."""
+    if not kind_of(window.maintenance).installs:
+        return ""
+    if warning := servers.unlike_builds(window.servers, window.done):
+        return warning
+    versions = {**window.packages, **window.installed}
+    return packages.unlike_versions(versions, (*window.done, *window.skipped))
 
 
 def _harms(window: Window) -> list[str]:

@@ -8,12 +8,12 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from ....module_utils._host.comparison import PENDING
 from ....module_utils._model.wording import with_verb
-from ..._records.health import Topology
+from ..._records.health import Health, Topology
 from ..._records.parser import parse
 from ..pending_edits import Answer
 from . import servers
@@ -29,6 +29,7 @@ from .blocked_replicas import (
 from .changed_settings import changed_settings
 from .edits import files_of
 from .erased import files_of_sentinels, note_erased
+from .groups import MasterGroup
 from .losses import Change, Stock, changes_between, losses, refused_questions, seen_from_hosts, stock_before
 from .restarts import harm_done
 from .state_file import finish
@@ -92,29 +93,53 @@ def check_takeover(turn: Turn) -> None:
     turn.stop_if("takeover", topology.failure(final_key="masters"))
     now = parse(Stock, topology.raw.get("_stock"))
     turn.show(_tell_of_refusals(turn, now))
-    batch, record = turn.batch, turn.record
-    changes = changes_between(record.before, now, _master_of(turn))
+    changes = changes_between(turn.record.before, now, _master_of(turn))
     _stop_for_losses(turn, changes)
     health = turn.check_health(turn.plan.touched, "before", patience_s=0, with_probes=False)
     connected = {node: change.ever("connected_users") for node, change in changes.items()}
     _stop_if_harmed(turn, harm_done(turn, turn.groups(topology), health, connected))
+    groups = turn.batch.groups({result.item: result.snapshot for result in health}, turn.record)
+    failure, warnings = _judge_replicas(turn, groups, health, changes)
+    turn.show(warnings or _warn_of_other_settings(turn, groups, health, now))
+    _stop_if_harmed(turn, failure)
+
+
+def _judge_replicas(
+    turn: Turn, groups: Sequence[MasterGroup], health: Sequence[Health], changes: Mapping[str, Change]
+) -> tuple[str, list[str]]:
+    """Return the error and the warnings about the replicas on the hosts that cannot be promoted."""
+    batch, record = turn.batch, turn.record
     blockers = read_blockers(health, batch.waivers)
     blockers += [without_priority(node) for node, change in changes.items() if change.lost("priority")]
-    groups = batch.groups({result.item: result.snapshot for result in health}, record)
-    later_hosts = [host for host in record.hosts if host not in (*record.done, *batch.hosts)]
-    tolerated = [blocker.address for blocker in blockers] if FIT_REPLICAS in batch.waivers else record.blocked_before
+    tolerated = record.blocked_before
+    if FIT_REPLICAS in batch.waivers:
+        tolerated = tuple(blocker.address for blocker in blockers)
     dropping = dropping_nodes(blockers, health, record.differences)
     blockers = [with_edited_users(blocker, record.differences.get(blocker.address, ())) for blocker in blockers]
-    failure, warnings = judge_batch(
-        groups, blockers, batch.hosts, later_hosts, tolerated, record.masters.values(), dropping
-    )
-    first = (group for group in groups if group.master_on(later_hosts) and not group.on(record.done))
-    nodes = (node.address for group in first for node in group.on(batch.hosts))
+    return judge_batch(groups, blockers, batch.hosts, _later_hosts(turn), tolerated, record.masters.values(), dropping)
+
+
+def _warn_of_other_settings(
+    turn: Turn, groups: Sequence[MasterGroup], health: Sequence[Health], now: Stock
+) -> list[str]:
+    """Warn if the first node of a master to be maintained now has other settings than that master."""
+    record, later_hosts = turn.record, _later_hosts(turn)
+    nodes = []
+    for group in groups:
+        is_first_turn = not group.on(record.done)
+        if is_first_turn and group.master_on(later_hosts):
+            nodes += [node.address for node in group.on(turn.batch.hosts)]
     # Unless another node has run CONFIG SET, a new value is the user's edit, and no loss.
     doubted = [address for address in nodes if now.abilities.get(address, {}).get("settings_at_run_time", True)]
-    differences = (row for node in _master_of(turn) for row in record.differences.get(node, ()))
-    turn.show(warnings or other_settings(health, doubted, [row.name for row in differences if row.kind == PENDING]))
-    _stop_if_harmed(turn, failure)
+    differences = (difference for node in _master_of(turn) for difference in record.differences.get(node, ()))
+    edited = [difference.name for difference in differences if difference.kind == PENDING]
+    return other_settings(health, doubted, edited)
+
+
+def _later_hosts(turn: Turn) -> list[str]:
+    """Return the hosts whose turn comes after this batch."""
+    record = turn.record
+    return [host for host in record.hosts if host not in (*record.done, *turn.batch.hosts)]
 
 
 def check_folders(turn: Turn) -> None:

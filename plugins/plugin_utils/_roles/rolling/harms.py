@@ -150,22 +150,33 @@ def _ways_to_save(values: Values) -> dict[str, tuple[str, ...]]:
 
 
 def _of_memory(restart: NodeRestart, difference: Difference) -> str:
+    """Return the consequence of losing a setting about memory; empty if the loss is harmless."""
     name, master, after = difference.name, restart.master, restart.after
-    if not (master.get("maxmemory", "").isdecimal() and after.get("maxmemory", "").isdecimal()):
+    knows_limits = master.get("maxmemory", "").isdecimal() and after.get("maxmemory", "").isdecimal()
+    if not knows_limits:
+        return ""
+    if has_no_effect(name, master, after):
         return ""
     masters_limit, limit = int(master["maxmemory"]), int(after["maxmemory"])
     is_first_limit = not masters_limit and restart.usage.used_memory_bytes < limit
-    if has_no_effect(name, master, after) or (difference.kind == UNKNOWN and is_first_limit):
+    if difference.kind == UNKNOWN and is_first_limit:
         return ""
-    evicted_before, evicted_after = (_evicts(values) for values in (master, after))
-    is_cache = masters_limit and evicted_before
+    is_cache = bool(masters_limit and _evicts(master))
     if name == "maxmemory-policy":
-        if evicted_after > evicted_before:
-            return "keys would be evicted that the master never evicts"
-        return "writes could be refused once the cache is full" if is_cache and evicted_after < evicted_before else ""
+        return _of_policy(master, after, is_cache)
     if name == "maxmemory" and is_cache and not limit:
         return "the cache would grow without a limit"
-    return MATTERS[name].consequence if MATTERS[name].harms(master[name], after[name]) else ""
+    setting = MATTERS[name]
+    return setting.consequence if setting.harms(master[name], after[name]) else ""
+
+
+def _of_policy(master: Values, after: Values, is_cache: bool) -> str:
+    evicted_before, evicted_after = _evicts(master), _evicts(after)
+    if evicted_after > evicted_before:
+        return "keys would be evicted that the master never evicts"
+    if is_cache and evicted_after < evicted_before:
+        return "writes could be refused once the cache is full"
+    return ""
 
 
 def _evicts(values: Values) -> int:

@@ -589,40 +589,63 @@ def _remaining_batches(
 ) -> tuple[list[list[str]], list[str]]:
     """Return the hosts still to maintain, in groups that go down together, and why it is not safe to begin.
 
-    Hosts that an earlier run began come first. Failed health checks are ignored for a master that the interrupted
-    maintenance itself left unhealthy, because this run finishes that work. Next come the hosts in ``repairs``, whose
-    replicas cannot be promoted, or else the ``cordoned`` hosts, which are marked to avoid promotion.
+    Hosts that an earlier run began come first. Next come the hosts in ``repairs``, whose replicas cannot be promoted,
+    or else the ``cordoned`` hosts, which are marked to avoid promotion.
     """
     in_hand = [host for host in record.in_hand if host not in record.done]
-    moving = {move.name: move.old_master for move in record.pending}
-    unfinished = {*moving, *(group.name for group in groups if group.is_down_on(in_hand))}
+    old_masters = {move.name: move.old_master for move in record.pending}
+    # This run finishes the work of an interrupted one, so it ignores the checks of the masters which that left unhealthy.
+    unfinished = {*old_masters, *(group.name for group in groups if group.is_down_on(in_hand))}
     health = [result for result in inputs.health if result.item not in unfinished]
-    # A replica in sync that this maintenance has cordoned counts as eligible.
-    excused: dict[str, Sequence[str]] = {
-        group.name: ["fit_replicas"] for group in groups if _has_cordoned_replica_in_sync(group, cordoned)
-    }
-    excused |= {repair.group.name: repair.checks for repair in repairs}
-    excused |= {
-        group.name: [*excused.get(group.name, ()), *OF_A_SWITCHOVER] for group in groups if not _moves(group, record)
-    }
+    excused = _excused_checks(groups, record, cordoned, repairs)
     unhealthy = failed_prechecks(health, [*inputs.waivers, *CURED_BY_A_MOVE], excused)
+
     restored = [
-        group.restored(in_hand, moving.get(group.name, "")) for group in with_stopped_sentinels(groups, in_hand)
+        group.restored(in_hand, old_masters.get(group.name, "")) for group in with_stopped_sentinels(groups, in_hand)
     ]
-    others = [host for host in inputs.hosts if host in record.hosts and host not in (*record.done, *in_hand)]
+    not_begun = set(record.hosts) - {*record.done, *in_hand}
+    others = [host for host in inputs.hosts if host in not_begun]
+    to_repair = [host for repair in repairs for host in repair.hosts]
     # No master can move to a host at which the run has stopped, until that host is done and its cordon is lifted.
-    first = [host for repair in repairs for host in repair.hosts] or cordoned
-    later = batches(restored, others, max(1, inputs.serial), inputs.min_replicas, first)
+    first = to_repair or cordoned
+    order = batches(restored, others, max(1, inputs.serial), inputs.min_replicas, first)
+    if in_hand:
+        order.insert(0, in_hand)
+
     # What follows from a failed check is no obstacle of its own.
     healed = as_if_healthy(inputs, inputs.hosts, record.hosts) if unhealthy else restored
-    obstacles = [unhealthy, *takedown_obstacles(healed, others, inputs.min_replicas)]
-    if any(obstacles[1:]) and not all(
-        node.host for group in groups for node in group.nodes if group.touched_by(others)
-    ):
+    return order, [unhealthy, *_obstacles_to_takedown(inputs, groups, healed, others)]
+
+
+def _excused_checks(
+    groups: Sequence[MasterGroup], record: Record, cordoned: Sequence[str], repairs: Sequence[Repair]
+) -> dict[str, Sequence[str]]:
+    """Return the checks that may fail although they are not waived, by the name of the master."""
+    excused: dict[str, Sequence[str]] = {}
+    for group in groups:
+        # A replica in sync that this maintenance has cordoned counts as eligible.
+        if _has_cordoned_replica_in_sync(group, cordoned):
+            excused[group.name] = ["fit_replicas"]
+    for repair in repairs:
+        excused[repair.group.name] = repair.checks
+    for group in groups:
+        if not _moves(group, record):
+            excused[group.name] = [*excused.get(group.name, ()), *OF_A_SWITCHOVER]
+    return excused
+
+
+def _obstacles_to_takedown(
+    inputs: PlanInput, groups: Sequence[MasterGroup], healed: Sequence[MasterGroup], hosts: Sequence[str]
+) -> list[str]:
+    """Return why ``hosts`` cannot go down. ``healed`` has the masters of ``groups`` without their passing faults."""
+    obstacles = takedown_obstacles(healed, hosts, inputs.min_replicas)
+    nodes = (node for group in groups if group.touched_by(hosts) for node in group.nodes)
+    has_unmatched_node = any(not node.host for node in nodes)
+    if obstacles and has_unmatched_node:
         obstacles += once_matched(inputs)
-    if MIN_REPLICAS not in inputs.waivers and (refused := refused_writes(inputs.masters, healed, others)):
+    if MIN_REPLICAS not in inputs.waivers and (refused := refused_writes(inputs.masters, healed, hosts)):
         obstacles.append(f"{refused} To accept that, add {MIN_REPLICAS} to waivers.")
-    return [in_hand, *later] if in_hand else later, obstacles
+    return obstacles
 
 
 def _has_cordoned_replica_in_sync(group: MasterGroup, hosts: Sequence[str]) -> bool:

@@ -59,30 +59,38 @@ def explain(refusal: RefusalError, state_path: str) -> str:
 class Record:
     """The progress of a rolling maintenance, as stored in the state file.
 
-    Attributes:
+    The maintenance as a whole:
         maintenance: What is done on each host, as ``rolling_maintenance_tasks`` said.
         hosts: The hosts to maintain.
         done: The hosts that are done.
-        skipped: The further hosts that were asked for, but that an upgrade has found up to date.
-        left_out: The further hosts that were asked for, but that ``--limit`` leaves out.
-        digests: Host -> a salt and a slow hash of the variables of its own tasks, at the last plan.
         masters: Where each master was when the maintenance began: name -> ``host:port``.
         began_at: When the maintenance began, in UTC.
         ended_at: When all was done, in UTC; empty until then. The masters have been given back by then, if that was
             asked for.
+
+    Where a stopped run resumes:
         moves: What became of each master that was to leave a host.
         visits: For each time that hosts were taken away: ``hosts``, ``outcome``, ``began_at``, ``ended_at``, and any
             ``second_masters``, the copies of their data as ``dumps``, ``unwatched`` nodes, ``lost_masters``,
             ``restarted_masters``, and the servers on other hosts that were ``restarted_elsewhere``.
         in_hand: The hosts that were begun and are not done.
-        cordoned: The hosts that the run cordoned when it stopped, because their replicas could not take over.
-        blocked_before: The replicas that could not take over before the maintenance touched their hosts.
         is_drained: Whether every master has left the hosts in ``in_hand``, so that their servers may be stopped.
         pending: The switchovers that were recorded as begun, and whose results are not known yet.
         sentinels: Every Sentinel. The one that the operator has named may be stopped when a run resumes.
         asked_sentinels: Those that the operator has named.
         is_open: Whether the last report of the maintenance is still to be written.
+
+    Which hosts are due:
         checksums: The checksums of the servers' units, or of each host's maintenance, at the last plan.
+        skipped: The further hosts that were asked for, but that an upgrade has found up to date.
+        left_out: The further hosts that were asked for, but that ``--limit`` leaves out.
+        digests: Host -> a salt and a slow hash of the variables of its own tasks, at the last plan.
+
+    The replicas that cannot take over:
+        cordoned: The hosts that the run cordoned when it stopped, because their replicas could not take over.
+        blocked_before: The replicas that could not take over before the maintenance touched their hosts.
+
+    What the hosts have shown of their servers:
         servers: Whether each server on the hosts that were begun has been restarted, and its versions.
         units: Address of a server -> its own unit of systemd, or its container. A server that is stopped no longer shows that.
         owners: Address of a server -> the package of its program. ``config_files`` has its file.
@@ -92,21 +100,28 @@ class Record:
             Release 2.0.0 also noted ``appendonly`` and ``save`` here.
         mounts: Address of a node in a container -> the fields of its ``Mount``, which a stopped container does not show.
         dependents: Host -> the units that its unfinished restart may have stopped together with its servers.
+
+    What the restarts change:
         before: What the servers on the hosts in ``in_hand`` could do before the first attempt at those hosts.
         differences: Address of a node on those hosts -> what its restart changes. Address of a Sentinel -> its pending edits.
         erased: Address of a Sentinel -> the directives whose edits were gone from its file before its restart.
         settings: Address of a node -> each setting that the maintenance has changed, ``before`` and ``after``.
+
+    What the run could not see:
         refused_questions: The commands that a server has refused to the run, and of which the run has told.
         has_unsure_roles: Whether a node may have restarted as a second master without the run seeing it.
         down_servers: The servers that did not answer a run which found no host to maintain.
     """
 
+    # The maintenance as a whole.
     maintenance: str = ""
     hosts: tuple[str, ...] = ()
     done: tuple[str, ...] = ()
     masters: Mapping[str, str] = field(default_factory=dict)
     began_at: str = ""
     ended_at: str = ""
+
+    # Where a stopped run resumes.
     moves: tuple[Move, ...] = ()
     visits: tuple[Result, ...] = ()
     in_hand: tuple[str, ...] = ()
@@ -115,12 +130,18 @@ class Record:
     sentinels: tuple[str, ...] = ()
     asked_sentinels: tuple[str, ...] = ()
     is_open: bool = False
+
+    # Which hosts are due.
     checksums: Mapping[str, str] = field(default_factory=dict)
     skipped: tuple[str, ...] = ()
     left_out: tuple[str, ...] = ()
     digests: Mapping[str, str] = field(default_factory=dict)
+
+    # The replicas that cannot take over.
     cordoned: tuple[str, ...] = ()
     blocked_before: tuple[str, ...] = ()
+
+    # What the hosts have shown of their servers.
     servers: tuple[Outcome, ...] = ()
     units: Mapping[str, str] = field(default_factory=dict)
     owners: Mapping[str, str] = field(default_factory=dict)
@@ -132,10 +153,14 @@ class Record:
     saving: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     mounts: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     dependents: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+
+    # What the restarts change.
     before: Stock = field(default_factory=Stock)
     differences: Mapping[str, tuple[Difference, ...]] = field(default_factory=dict)
     erased: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     settings: Mapping[str, Result] = field(default_factory=dict)
+
+    # What the run could not see.
     refused_questions: tuple[str, ...] = ()
     has_unsure_roles: bool = False
     down_servers: tuple[str, ...] = ()

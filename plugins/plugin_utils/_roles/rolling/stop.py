@@ -8,6 +8,7 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -70,18 +71,32 @@ def record_stop(turn: Turn) -> dict[str, Any]:
     if turn.progress.held:
         _end_holds(turn)
     if stage:
-        is_untouched = stage in ("late", "look", "done") or (stage == "state" and not record.in_hand)
-        record = record if is_untouched else turn.with_visit(record, f"stopped {STAGES[stage]}")
+        if _has_touched_hosts(stage, record):
+            record = turn.with_visit(record, f"stopped {STAGES[stage]}")
         # If this fails too, the error to report is still the one that came before.
         turn.store(record.as_result())
-        message = (
-            f"Stopped at {', '.join(turn.batch.hosts)}, {STAGES[stage]}: {_cause(turn)}"
-            f"Done: {', '.join(record.done) or 'none'}. Left: {', '.join(left) or 'none'}. "
-            f"{'Rerun in the next window' if stage == 'late' else 'Fix the error and rerun'} to resume{'' if stage == 'done' else ' at this host'}."
-            f"{_left_behind(turn)}{_stopped_units(record)}"
-        )
+        message = _stop_message(turn, stage, record, left)
     where = {"stopped_at": list(turn.batch.hosts), "stage": stage}
     return {"state": record.as_result(), "done": list(record.done), "left": left, **where, "msg": message}
+
+
+def _has_touched_hosts(stage: str, record: Record) -> bool:
+    """Return whether a run that stops at ``stage`` has begun the hosts of the batch, and has not finished them."""
+    if stage == "state":
+        return bool(record.in_hand)
+    return stage not in ("late", "look", "done")
+
+
+def _stop_message(turn: Turn, stage: str, record: Record, left: Sequence[str]) -> str:
+    done_hosts = ", ".join(record.done) or "none"
+    left_hosts = ", ".join(left) or "none"
+    remedy = "Rerun in the next window" if stage == "late" else "Fix the error and rerun"
+    place = "" if stage == "done" else " at this host"
+    return (
+        f"Stopped at {', '.join(turn.batch.hosts)}, {STAGES[stage]}: {_cause(turn)}"
+        f"Done: {done_hosts}. Left: {left_hosts}. {remedy} to resume{place}."
+        f"{_left_behind(turn)}{_stopped_units(record)}"
+    )
 
 
 def _end_holds(turn: Turn) -> None:
