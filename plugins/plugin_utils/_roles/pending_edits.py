@@ -146,7 +146,8 @@ class Answer:
     """The result of the script on one host, and the ``comparisons`` of its servers, by address.
 
     ``rc`` is ``None`` if the host was unreachable or become failed. ``has_own_tasks`` says that the user's tasks
-    maintain the host. They may compare the file with their own, and restart the node for our lines, so none is lent.
+    maintain the host. Those tasks may compare the file with their own copy, and restart the node because of our lines.
+    So no file on such a host is lent a role.
     """
 
     item: Call

@@ -458,8 +458,8 @@ def as_unknown(begun: Move) -> Move:
 def verdict_lines(verdict: Verdict, with_masters: bool = True) -> list[str]:
     """Format the overall result of a run for the terminal: a line for each master, the headline, and the notes.
 
-    If ``with_masters`` is false, only the masters that an interrupted run has moved get a line. What the final error
-    says is left to it.
+    If ``with_masters`` is false, only the masters that an interrupted run has moved get a line. The lines do not
+    repeat what the final error says.
     """
     shown = [move for move in verdict.moves if with_masters or move.interrupted]
     failure = verdict.window.failure

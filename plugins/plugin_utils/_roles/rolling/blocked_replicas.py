@@ -120,7 +120,8 @@ def judge_batch(
     Return (error message or "", warnings). ``blockers`` says which replicas cannot be promoted. The run stops if the
     same change on ``later_hosts`` would leave no replica to promote. The replica addresses in ``tolerated`` only cause
     a warning. So do the ``first_masters`` if no switchover is left, because nobody has seen them as replicas before.
-    Nothing else excuses the nodes that are ``dropping`` values which may be unsaved, because nobody has meant that.
+    The nodes in ``dropping`` may have lost unsaved values, which nobody has meant. They stop the run unless they are
+    ``tolerated``.
     """
     blocked = {blocker.address for blocker in blockers}
     failures, warnings = [], []
@@ -160,7 +161,7 @@ def dropping_nodes(
 
 
 def with_edited_users(blocker: Blocker, differences: Iterable[Difference]) -> Blocker:
-    """Replace the advice to copy the master's users if only an edit has changed them, because that would undo it."""
+    """Replace the advice to copy the master's users if only an edit has changed the users. A copy would undo the edit."""
     if blocker.error != _USERS or {difference.kind for difference in differences if is_of_user(difference.name)} != {
         PENDING
     }:
@@ -176,7 +177,7 @@ def without_priority(address: str) -> Blocker:
 
 
 def other_settings(health: Iterable[Health], nodes: Collection[str], edited: Collection[str]) -> list[str]:
-    """Warn if the ``nodes`` have other settings than their masters, which have not restarted yet, unless those are ``edited``."""
+    """Warn if the ``nodes`` differ from their masters, which have not restarted yet. ``edited`` settings do not count."""
     checks = (check for result in health for check in result.checks if check.name == "takeover_settings")
     found = [check for check in checks if set(check.servers) & set(nodes)]
     rows = (row for check in found for row in check.differences if row["setting"] not in edited)

@@ -87,7 +87,8 @@ def prove(turn: Turn) -> None:
 def check_takeover(turn: Turn) -> None:
     """Stop if the servers on the hosts have lost an ability. If their replicas could not be promoted, warn or stop.
 
-    It follows ``prove``, whose answers it compares, and the user's last task file, which may configure those servers.
+    This step compares the answers that ``prove`` has got. It runs after the user's last task file, because those tasks
+    may configure the servers.
     """
     topology = turn.seen or turn.topology(_abilities=list(turn.batch.servers))
     turn.stop_if("takeover", topology.failure(final_key="masters"))
@@ -148,7 +149,7 @@ def check_folders(turn: Turn) -> None:
     groups = turn.groups(topology)
     nodes = [node for group in groups for node in group.on(batch.hosts)]
     nodes = [node for node in nodes if node.address in turn.record.saving or node.host in batch.edits.hosts]
-    # The switchover has come after the last look at the Sentinels' files, and has made them save those.
+    # A switchover makes the Sentinels save their files, so the last look at those files is outdated.
     sentinels = files_of_sentinels(turn, groups) if turn.plan.moves else []
     answers = turn.files.look([*files_of(nodes, batch.hosts), *sentinels], topology.running, writes_note=True)
     note_erased(turn, answers)
@@ -184,7 +185,7 @@ def release(turn: Turn) -> None:
         if server not in turn.batch.servers
     }
     turn.save(turn.with_visit(finish(replace(turn.record, differences=left), turn.batch.hosts), "done"))
-    # Repeating the hosts would only leave a further old id.
+    # The hosts count as done before this stop, because another turn would give their Sentinels yet another id.
     if turn.progress.old_ids and not turn.options["min_sentinels"]:
         turn.stop_if("done", f"{turn.progress.old_ids} To go on while the old id counts, set min_sentinels.")
 
@@ -195,7 +196,7 @@ def _master_of(turn: Turn) -> dict[str, str]:
 
 
 def _tell_of_refusals(turn: Turn, now: Stock) -> list[str]:
-    """Return a line about the questions that the servers have refused, unless this maintenance has told of them."""
+    """Return a warning about the commands that the servers have refused. A maintenance names each command once."""
     record = turn.record
     if not (new := [command for command in refused_questions(now) if command not in record.refused_questions]):
         return []
@@ -209,7 +210,7 @@ def _tell_of_refusals(turn: Turn, now: Stock) -> list[str]:
 def _stop_for_losses(turn: Turn, changes: Mapping[str, Change]) -> None:
     nodes, waivers = _master_of(turn), turn.batch.waivers
     failure = " ".join(losses(changes, waivers))
-    # A cordon does nothing for a Sentinel, but one that is there must be told.
+    # A cordon does nothing for a Sentinel's loss. But if the run has set a cordon already, the message must say so.
     if turn.options["cordon"] or losses(
         {server: change for server, change in changes.items() if server in nodes}, waivers
     ):

@@ -153,8 +153,8 @@ def with_shared_networks(containers: Sequence[Container]) -> list[Container]:
 def container_of(address: str, pid: int, containers: Sequence[Container], is_hosts_address: bool) -> Container | None:
     """Return the one container that runs the server with this address and PID; ``None`` unless that is certain.
 
-    Most servers in containers report PID 1, so the address decides. Unless it ``is_hosts_address``, it must be one of the
-    container's own.
+    Most servers in containers report PID 1, so the address decides. It must be one of the container's own addresses,
+    unless ``is_hosts_address`` says that it may be the host's.
     """
     host, port = host_part(address), address.rpartition(":")[2]
     servers = [

@@ -51,7 +51,7 @@ def copy_to_drain(turn: Turn) -> None:
             is_before_restart=True,
         )
         if not turn.options["cordon"] and not any(group.master_on(hosts) for group in groups):
-            # Nothing will rewrite these files. They only need their roles, and this task has just asked for those.
+            # Nothing will rewrite these files. They only need the nodes' roles, which this task has just asked for.
             _restore(turn, functools.partial(_needs_role, turn))
 
 
@@ -96,8 +96,8 @@ def _copy(
 ) -> list[MasterGroup]:
     """Back up redis.conf, so that CONFIG REWRITE cannot erase the user's edits, and note what a restart would drop.
 
-    ``rewritten`` selects the affected nodes of each master. They share a master with one of the ``servers``, if there
-    are any. Return the current topology, or an empty list if no host's files are accessible.
+    ``rewritten`` selects the affected nodes of each master. If ``servers`` has any addresses, those nodes share a
+    master with one of them. Return the masters, or an empty list if no host's files are accessible.
     """
     batch, hosts = turn.batch, turn.batch.edits.hosts
     if not hosts:
@@ -132,7 +132,7 @@ def _restore(turn: Turn, with_role: Callable[[Node], bool] | None = None) -> Non
 
 
 def _needs_role(turn: Turn, node: Node) -> bool:
-    """Return whether to write a node's role into its file. A read-only file only borrows it, so it always may."""
+    """Return whether to write a node's role into its file. A file that is only lent the role always gets it."""
     edits = turn.batch.edits
     is_lent, is_read_only = (node.config_file in files.get(node.host, ()) for files in (edits.lent, edits.read_only))
     return node.host in turn.batch.hosts and (is_lent or (turn.options["rewrite_config"] and not is_read_only))

@@ -61,7 +61,7 @@ def _reasons_by_host(record: Record, looks: Mapping[str, Look], answers: Sequenc
 def _hosts_to_repeat(done: Sequence[str], changes: Mapping[str, str], due: Mapping[str, str]) -> dict[str, str]:
     """Return the finished hosts that are maintained again, each with its reason.
 
-    If a host has shown whether it is up to date, that counts. Only otherwise do the ``changes`` of its tasks.
+    A host that has shown whether it is up to date is judged by that. Any other host is repeated if it is in ``changes``.
     """
     repeated = {host: why for host, why in changes.items() if due.get(host, _NOT_KNOWN) == _NOT_KNOWN}
     for host in done:
@@ -87,7 +87,7 @@ def _lines(
 
 
 def idle_lines(record: Record, caveats: Mapping[str, str]) -> list[str]:
-    """Return the plan's lines for the hosts that are skipped. ``caveats`` has what is amiss on any of them all the same."""
+    """Return the plan's lines for the hosts that are skipped. ``caveats`` says what is amiss on such a host, if anything."""
     why = OFFERS_NOTHING if kind_of(record.maintenance).installs else "it is up to date"
     reasons = ((host, f"{why}, but {caveats[host]}" if caveats.get(host) else why) for host in record.skipped)
     return [f"{abridged(hosts)}: is left alone, because {reason}" for reason, hosts in grouped(reasons).items()]

@@ -31,7 +31,7 @@ class Edits:
     """The hosts whose edits of redis.conf can be kept.
 
     By host, it also has the ``read_only`` files, those ``lent`` a role, and the ``roleless`` ones, which name no master.
-    ``mounts`` has those of the nodes in containers, by address. ``sentinels`` has the Sentinels whose files the plan
+    ``mounts`` has the files of the servers in containers, by address. ``sentinels`` has the Sentinels whose files the plan
     could compare.
     """
 

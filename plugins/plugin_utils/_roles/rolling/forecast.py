@@ -209,7 +209,7 @@ def _announced(seen: Observed, node: Node, values: Values) -> tuple[str, str]:
 
 
 def _split_save_lines(seen: Observed, node: Node) -> Iterator[Harm]:
-    """The run joins those lines before the restart, if it may write the file."""
+    """Yield a harm if a restart would keep only the last ``save`` line, and the run may not join the lines."""
     answer, save_line = seen.answer_of(node), seen.comparison(node).save_line
     if answer and save_line and not answer.may_replace(node.config_file):
         cause = f"the node would keep only the last of the save lines in {node.config_file}, which follow an include"

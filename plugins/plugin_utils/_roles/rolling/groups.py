@@ -169,7 +169,7 @@ def _without_quorum(group: MasterGroup) -> MasterGroup:
 def _for_restart(group: MasterGroup) -> MasterGroup:
     """Let the master stay on a machine that it cannot leave, because a restart stops only the services of one host.
 
-    Where it can leave, it still does: two hosts may have the same ``rolling_services``.
+    A master that can leave the machine still does, because two hosts may have the same ``rolling_services``.
     """
     apart = {node.host for node in group.nodes if not group.candidates([node.host])}
     nodes = (

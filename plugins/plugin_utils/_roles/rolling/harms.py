@@ -192,7 +192,10 @@ def _of_other_setting(restart: NodeRestart, name: str) -> str:
 
 
 def _further_proof(restart: NodeRestart, name: str) -> str:
-    """The pre-check sees a replica that locks clients out or refuses writes. Before a restart, that must be foreseen."""
+    """Return a proof of harm that the pre-check does not use; empty if there is none.
+
+    The pre-check can see that a replica locks clients out or refuses writes. Before a restart, that must be foreseen.
+    """
     after, usage = restart.after, restart.usage
     if name == "notify-keyspace-events" and usage.has_pattern_subscriber:
         return "a client has subscribed to a pattern on the master, which may be for such events"

@@ -53,7 +53,7 @@ def hosts_found_indirectly(
 ) -> dict[str, tuple[str, ...]]:
     """Return the hosts on which ``address_map`` or DNS finds further servers, if the run would be refused otherwise.
 
-    A run that the inventory alone allows must not also restart hosts that only those match.
+    A run that the inventory alone allows must not also restart hosts that only ``address_map`` or DNS matches.
 
     Args:
         groups: The masters, matched by the inventory alone.
@@ -69,7 +69,7 @@ def hosts_found_indirectly(
     nodes = (node for group in groups if group.touched_by(wanted) for node in group.nodes)
     if wanted and wanted <= matched and all(node.host for node in nodes):
         return {}
-    # The time may not suffice for a large inventory.
+    # The time for DNS may not suffice for a large inventory.
     likeliest_first = {host: hosts[host] for host in (*named, *sorted(matched), *hosts)}
     found = resolved_hosts(likeliest_first, [server.address for server in servers], look_up)
     unmatched = {
@@ -87,7 +87,7 @@ def _mapped_machines(groups: Sequence[MasterGroup], address_map: object) -> dict
     Loopback is a tunnel or a published port. An address that several nodes or several Sentinels of a master share may
     be a gateway.
     """
-    # It may be a text. A module has accepted it already.
+    # The option may be given as a text. A module has validated it already.
     given = check_type_dict(address_map or {})
     pairs = [(addresses.one(announced), addresses.one(reached)) for announced, reached in given.items()]
     mapped = {str(announced).lower(): reached.host.lower() for announced, reached in pairs if reached}

@@ -266,12 +266,13 @@ class Look:
 def questions(look: Look, planned: Look) -> dict[str, object]:
     """Return the option ``look`` of the module ask_host, which asks a host for what its maintenance needs.
 
-    The servers may have restarted since the look of the plan, so the host is also asked for what that has found.
+    The servers may have restarted since the look of the plan, so the host is also asked about the units and packages
+    that the plan has found.
     """
     units = filter(None, [*(server.unit for server in look.servers), *services_to_restart(planned)])
     upgraded = look.servers if look.kind.installs else ()
     owners = list(map(planned.package_of, upgraded))
-    # A release before 2.0 has not noted the package of a server that is now stopped. It is named like its service.
+    # A release before 2.0 has not noted the package of a server that is now stopped. The package is named like the service.
     if any(not (server.pid or server.package) for server in upgraded):
         owners += look.restarts
     return {
@@ -302,7 +303,7 @@ def services_to_restart(look: Look) -> list[str]:
         if look.unmatched_pids and SENTINEL_SERVICE in look.running:
             needed.add(SENTINEL_SERVICE)
         return [*own.values(), *(name for name in look.restarts if name in needed)]
-    # A default unit goes before the own ones. If they are part of it, they restart with it, and need no second restart.
+    # A default unit goes before the own ones. Units that are part of the default unit restart with it, and only once.
     servers = sorted(look.servers, key=lambda server: (server.is_sentinel, bool(look.own_unit(server))))
     found = list(map(look.service_of, servers))
     if look.facts.other.get(SENTINEL_SERVICE) in look.unmatched_pids:

@@ -193,7 +193,8 @@ _OPTIONAL = {
 def _has_lost(before: Collection[str], now: Collection[str], used: str) -> bool:
     """Return whether ``bind`` has lost its address for clients that use the address ``used`` of some node.
 
-    That is the one with the longest common prefix. Any address of the same kind can replace a wildcard.
+    The address for those clients is the one that shares the longest prefix with ``used``.
+    Any address of the same kind can replace a wildcard.
     """
     try:
         wanted = ipaddress.ip_address(used)
@@ -213,7 +214,7 @@ def _has_lost(before: Collection[str], now: Collection[str], used: str) -> bool:
         any(address.is_unspecified and address.version == wanted.version for address in addresses)
         for addresses in (old, new)
     )
-    old_bits, new_bits = (min(map(int.bit_length, of_addresses), default=math.inf) for of_addresses in distances)
+    old_bits, new_bits = (min(map(int.bit_length, of_bind), default=math.inf) for of_bind in distances)
     return not has_all and (new_bits == math.inf if had_all else new_bits > old_bits)
 
 

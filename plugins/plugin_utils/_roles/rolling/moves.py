@@ -106,7 +106,7 @@ def give_back(results: Result) -> dict[str, Any]:
     record, places = read_record(seen.state), {name: view.master for name, view in seen.masters.items()}
     # The role move_back finishes the move of a master that is still reported at its old place.
     gone = [move for move in record.pending if places.get(move.name) != move.old_master]
-    finished, moved = (read_moves(loop.get("results") or ()) for loop in (seen.finished, seen.moved))
+    finished, moved = (read_moves(task.get("results") or ()) for task in (seen.finished, seen.moved))
     before = with_results(record, gone, finished, "", is_later=True)
     places.update({move.name: move.new_master for move in finished if move.moved})
     away = {name: home for name, home in record.masters.items() if places.get(name) not in (None, "", home)}

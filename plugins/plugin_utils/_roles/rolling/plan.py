@@ -119,7 +119,7 @@ class Plan:
         sound: The masters whose pre-check has found nothing to repair.
         edits: The fields of ``Edits``.
         to_mend: The files whose ``replicaof`` a real run corrects, or that it lets their Sentinels save again.
-        until_mended: Those of the ``notes`` that are outdated once it has done that.
+        until_mended: Those of the ``notes`` that are outdated once the run has mended those files.
         lines: What the plan prints. ``summary`` is the headline of a dry run, and ``notes`` end every summary.
         state: The first content of the state file. With ``keeps_state_file``, it is not stored.
         resolved: Host -> its addresses, if DNS or ``address_map`` has added one.
@@ -227,7 +227,10 @@ class _Start:
 
     @functools.cached_property
     def unjudged(self) -> list[str]:
-        """Those of them whose files may still change, or all if a refusal would leave a node down or a switchover half done."""
+        """The ``ready_made`` hosts whose files may still change.
+
+        If a refusal would leave a node down or a switchover half done, all ``ready_made`` hosts count.
+        """
         must_resume = self.record.pending or any(group.is_down_on(self.record.in_hand) for group in self.groups)
         return [host for host in self.ready_made if must_resume or self.inputs.looks[host].has_before_tasks]
 
@@ -286,7 +289,7 @@ def _plan(inputs: PlanInput, look_up: LookUp) -> Plan:
     try:
         start = _find_start(inputs, look_up)
     except RefusalError as refusal:
-        # A state file is compared with the maintenance, so without one that comparison says nothing.
+        # A state file is compared with the maintenance. If no maintenance is set, that comparison says nothing.
         if inputs.maintenance or not isinstance(refusal, StateFileError):
             obstacles.append(explain(refusal, inputs.state_path))
         return Plan(refusal=as_refusal(obstacles))
@@ -499,7 +502,7 @@ def _match_hosts(
     """Return the input with the addresses found indirectly, the masters, the hosts to maintain, and those addresses.
 
     Raises:
-        RefusalError: The inventory does not fit the servers. It also tells what would be refused once it does.
+        RefusalError: The inventory does not fit the servers. The message also tells what would be refused if it did.
     """
     inventory = list(inputs.hosts)
     named = named_hosts(inputs.wanted, inputs.groups, inventory)
@@ -521,11 +524,11 @@ def _match_hosts(
 def _servers(groups: Sequence[MasterGroup], hosts: Sequence[str], record: Record) -> dict[str, list[dict[str, Any]]]:
     """Return, for each host, the servers whose units it is to be asked for."""
     found: dict[str, list[dict[str, Any]]] = {host: [] for host in hosts}
-    for running in servers_on(groups, hosts):
-        earlier = (record.units.get(running.address, ""), record.owners.get(running.address, ""))
-        file = running.config_file or record.config_files.get(running.address, "")
-        server = Server(running.address, running.process.pid, isinstance(running, Sentinel), *earlier, file)
-        found[running.host].append(asdict(server))
+    for server in servers_on(groups, hosts):
+        earlier = (record.units.get(server.address, ""), record.owners.get(server.address, ""))
+        file = server.config_file or record.config_files.get(server.address, "")
+        asked = Server(server.address, server.process.pid, isinstance(server, Sentinel), *earlier, file)
+        found[server.host].append(asdict(asked))
     return found
 
 

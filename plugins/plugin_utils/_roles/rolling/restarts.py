@@ -94,6 +94,6 @@ def _real_restart(turn: Turn, running: Result, group: MasterGroup, node: Node, u
             continue
         differences.append(difference)
     if turn.record.masters.get(group.name) == node.address:
-        # Its values were the master's until the run moved that.
+        # This node was the master until the run's switchover, so its old values stand for the master's.
         master = {**master, **{difference.name: before[difference.name] for difference in differences}}
     return NodeRestart(node.host, node.address, differences, before, after, master, usage, is_done=True)

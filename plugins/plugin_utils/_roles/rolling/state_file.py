@@ -82,7 +82,7 @@ class Record:
 
     Which hosts are due:
         checksums: The checksums of the servers' units, or of each host's maintenance, at the last plan.
-        skipped: The further hosts that were asked for, but that an upgrade has found up to date.
+        skipped: The further hosts that were asked for, but that the plan has found up to date.
         left_out: The further hosts that were asked for, but that ``--limit`` leaves out.
         digests: Host -> a salt and a slow hash of the variables of its own tasks, at the last plan.
 

@@ -79,7 +79,7 @@ class Steps(Turn):
         return switchovers.with_shown_move(self, row)
 
     def save_held(self) -> None:
-        """Let the nodes save their data that are held for their writes."""
+        """Let each node that is held for its writes save its data."""
         stop.save_held(self)
 
     def record_stop(self) -> dict[str, Any]:

@@ -43,7 +43,7 @@ STAGES = {
 
 
 def save_held(turn: Turn) -> None:
-    """Let the nodes save their data that are held for their writes. The run may have stopped before it could wait."""
+    """Let each node that is held for its writes save its data. The run may have stopped before it could wait."""
     progress = turn.progress
     if progress.watcher and progress.down_since_s:
         known = progress.doubts.get("second_masters", [])
@@ -56,7 +56,7 @@ def save_held(turn: Turn) -> None:
 def record_stop(turn: Turn) -> dict[str, Any]:
     """Write to the state file where the run has stopped, and return the role's result.
 
-    It has no stage and no message if the failure was not that of a step, unless a node is held.
+    The result has a stage and a message only if a step has failed or a node is held.
     """
     if turn.progress.held and not turn.progress.stage:
         # Only the message says where that node's writes are.
@@ -100,7 +100,7 @@ def _stop_message(turn: Turn, stage: str, record: Record, left: Sequence[str]) -
 
 
 def _end_holds(turn: Turn) -> None:
-    """Let each held node replicate again whose host has a copy of its data, and make that part of the failure."""
+    """Release each held node whose host has a copy of its data. Add what became of every held node to the failure."""
     progress = turn.progress
     nodes = held.with_copies(progress.held, [node for why in turn.whys for node in why.held])
     if run_ids := {node.node: node.run_id for node in nodes if node.copy}:

@@ -123,7 +123,7 @@ def _judge(turn: Turn, wait: Result) -> None:
         turn.stop_if("postcheck", "; ".join(failed))
     turn.stop_if(turn.progress.stage, turn.progress.failure)
     if turn.options["after_tasks"]:
-        # These may move a master back to the hosts.
+        # The user's last tasks may move a master back to the hosts.
         turn.topology(_lock={"maintained": []})
 
 
