@@ -144,7 +144,7 @@ class ActionModule(WindowAction):
         others = [stored for run, stored in pending.load(self.history).items() if run != self.run_id]
         recorded = pending.recorded_moves(self.history) if others else []
         # After Ctrl-C, a run has shown and recorded its own results. Only its rerun repeats them, for the failback.
-        others = [it if it.author.role == self.author.role else it.without(recorded) for it in others]
+        others = [other if other.author.role == self.author.role else other.without(recorded) for other in others]
         return [other.settle(seen, self.servers(seen), recorded) for other in others]
 
     def _fails_back_one_master(self, verdict: Verdict) -> bool:

@@ -22,5 +22,5 @@ class ActionModule(PlainAction):
             return super().run_module(name, task_vars)
         nodes = self.run_in_check_mode(name, task_vars).get("nodes") or ()
         rewrites = boolean(self._task.args.get("rewrite_config", True), strict=False)
-        with files.around([it["address"] for it in nodes if it["changed"] and rewrites]):
+        with files.around([node["address"] for node in nodes if node["changed"] and rewrites]):
             return super().run_module(name, task_vars)

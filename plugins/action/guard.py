@@ -213,7 +213,12 @@ class ActionModule(LocatingAction):
         if others and not rivals:
             places = {place for sentinels in others.values() for place, _port in sentinels}
             servers = self.servers_on(variables, task_vars, own.master_name, sorted(places))
-            known = {(place, it["port"]) for it in servers if it["role"] == "sentinel" for place in it["asked"]}
+            known = {
+                (place, server["port"])
+                for server in servers
+                if server["role"] == "sentinel"
+                for place in server["asked"]
+            }
             rivals = [host for host, sentinels in others.items() if sentinels & known]
         if rivals:
             raise GuardError(

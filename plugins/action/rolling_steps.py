@@ -73,7 +73,7 @@ class ActionModule(UpgradeAction):
         wanted, self._module_warnings_and_diff = list(self._task.args["steps"]), {}
         own_steps = {"look": self._look, "upgrade": self.upgrade, "restart": self.restart, "images": self.images}
         own_steps["start_servers"] = self.start_servers
-        own_steps |= {it: functools.partial(self._reach_files, it) for it in _STEPS_ON_FILES}
+        own_steps |= {step: functools.partial(self._reach_files, step) for step in _STEPS_ON_FILES}
         own_steps |= {"plan": self._plan, "mend_files": self._mend_files, "config_set": self._config_set}
         if on_own_host := own_steps.get(str(wanted[0])):
             result = on_own_host()
@@ -200,9 +200,11 @@ class ActionModule(UpgradeAction):
     def _run_steps(self, wanted: Sequence[str], progress: Progress) -> dict[str, Any]:
         """Run the steps, which change ``progress``. Return the result of the task."""
         hosts = {host: self.variables["hostvars"].raw_get(host) for host in progress.batch.hosts}
-        restarts = {host: parse(Restart, it.get("__rolling_restart")) for host, it in hosts.items()}
-        whys = [parse(Why, it.get("__rolling_why")) for it in hosts.values()]
-        seen = [it.get("__rolling_images", {}).get(str(self.start["began_s"]), {}) for it in hosts.values()]
+        restarts = {host: parse(Restart, host_vars.get("__rolling_restart")) for host, host_vars in hosts.items()}
+        whys = [parse(Why, host_vars.get("__rolling_why")) for host_vars in hosts.values()]
+        seen = [
+            host_vars.get("__rolling_images", {}).get(str(self.start["began_s"]), {}) for host_vars in hosts.values()
+        ]
         steps = self._steps = Steps(
             progress,
             self.options,
@@ -212,12 +214,14 @@ class ActionModule(UpgradeAction):
             self.terminal.show_lines,
             now=lambda: in_utc(time.time()),
             files=self._files,
-            restarts={host: it for host, it in restarts.items() if it.run_began_s == str(self.start["began_s"])},
-            images={server: image for it in seen for server, image in it.items()},
-            whys=[it for it in whys if it.run_began_s == str(self.start["began_s"])],
+            restarts={
+                host: restart for host, restart in restarts.items() if restart.run_began_s == str(self.start["began_s"])
+            },
+            images={server: image for images in seen for server, image in images.items()},
+            whys=[why for why in whys if why.run_began_s == str(self.start["began_s"])],
         )
         lost = [host for host in hosts if host not in self.variables["ansible_play_batch"]]
-        steps.note_hosts(lost, {host: self._failures_on(host, it) for host, it in hosts.items()})
+        steps.note_hosts(lost, {host: self._failures_on(host, host_vars) for host, host_vars in hosts.items()})
         if wanted == ["save_held"]:
             with contextlib.suppress(StopError):
                 # After a failure of Ansible's own, a copy may be left.

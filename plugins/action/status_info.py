@@ -22,7 +22,7 @@ from ..plugin_utils._terminal.status import status_lines
 def _workflow_lines(masters: Mapping[str, Any]) -> list[str]:
     """Return a line for each master with an outage, saying what to launch in AWX instead of the shell command."""
     advice = {
-        name: workflow_advice([it for check in row["findings"] for it in check.get("recovery_answers", ())])
+        name: workflow_advice([answer for check in row["findings"] for answer in check.get("recovery_answers", ())])
         for name, row in masters.items()
     }
     return [f"{name}: {text}" for name, text in advice.items() if text]

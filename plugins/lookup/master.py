@@ -122,7 +122,9 @@ class LookupModule(LookupBase):
         """
         if "hostvars" not in variables:
             return {}
-        exported = {name: value for name, it in OPTIONS.items() if (value := os.environ.get(it.environment or ""))}
+        exported = {
+            name: value for name, option in OPTIONS.items() if (value := os.environ.get(option.environment or ""))
+        }
         spoken = {**exported, **given}
         try:
             resolver = resolver_of(Variables(self._templar, variables))
@@ -133,7 +135,9 @@ class LookupModule(LookupBase):
                 return {}
             raise AnsibleError(f"{error}.") from None
         # Do not send these passwords to other Sentinels. And a delegate's TLS files do not exist on the controller.
-        named, of_roles = (set(entries_in(it.get("sentinels") or "")) for it in (spoken, {**exported, **found}))
+        named, of_roles = (
+            set(entries_in(options.get("sentinels") or "")) for options in (spoken, {**exported, **found})
+        )
         if named and (is_delegated or not named & of_roles):
             return {}
         return {name: value for name, value in found.items() if name not in spoken}

@@ -376,11 +376,11 @@ def run(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     """Validate the parameters, make the best surviving node (or ``target``) the only master, and return the result."""
     params = module.params
     check_ranges(params)
-    nodes = read("nodes", addresses.servers_or_hosts, [it for it in params["nodes"] if not is_blank(it)])
+    nodes = read("nodes", addresses.servers_or_hosts, [node for node in params["nodes"] if not is_blank(node)])
     target = read("target", addresses.one, params["target"])
     request = RecoverRequest(
         master_name(params),
-        tuple(Address(it.host, it.port or 0) for it in nodes),
+        tuple(Address(node.host, node.port or 0) for node in nodes),
         Address(target.host, target.port or 0) if target else None,
         params["accept_loss"],
         params["min_sentinels"],

@@ -198,9 +198,9 @@ def mark(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
         text = f"The key {key} was not seen within {params['timeout']:g} s on {', '.join(missing)}"
         remedies = dict.fromkeys(
             "Give the collection's user +get on this key (docs/reference/permissions.md)."
-            if "NOPERM" in it
+            if "NOPERM" in replica
             else "Check the links of these replicas with wait_for_replicas."
-            for it in missing
+            for replica in missing
         )
         return {**result, **_failed("marker_not_arrived", text, " ".join(remedies))}
     return {**result, "arrived": True}

@@ -504,7 +504,7 @@ def show(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     result = _result(module, pool, snapshots)
     # If no node answers, the plan says why.
     if claim and any(node.role for snapshot in snapshots.values() for node in snapshot.nodes):
-        groups = [[str(node.address) for node in own_nodes(it)] for it in snapshots.values()]
+        groups = [[str(node.address) for node in own_nodes(of_master)] for of_master in snapshots.values()]
         result["_lock"] = {"groups": groups, "is_leased": hold(pool, claim, groups)}
     return result
 

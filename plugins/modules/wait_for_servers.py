@@ -285,7 +285,7 @@ def _instead_of_waiting(params: Mapping[str, Any], pool: ConnectionPool) -> dict
         return _save_sentinels(pool, sentinels)
     for sentinel, commands in (params["_sentinel_set"] or {}).items():
         (address,) = addresses("_sentinel_set", [sentinel])
-        pool.sentinel(address).query_many([("SENTINEL", "SET", *it) for it in commands])
+        pool.sentinel(address).query_many([("SENTINEL", "SET", *arguments) for arguments in commands])
     # One at a time and in this order, so that a value which a replica rejects never reaches its master.
     for setting in params["_config_set"] or ():
         (address,) = addresses("_config_set", [setting["node"]])

@@ -36,17 +36,21 @@ def read_running(
 
     Without ``servers``, return those of all nodes.
     """
-    groups = (own_nodes(it) for it in snapshots)
-    nodes = {it.address: it for them in groups for it in them if it.reachable and _has_any(them, servers)}
+    groups = (own_nodes(snapshot) for snapshot in snapshots)
+    nodes = {node.address: node for group in groups for node in group if node.reachable and _has_any(group, servers)}
     answers = pool.gather(nodes, lambda address: _of_node(pool, nodes[address], salt))
-    found = {str(address): it for address, it in answers.items() if it and not isinstance(it, ServerError)}
-    sentinels = {view.address for it in snapshots for view in it.monitoring_sentinels if str(view.address) in servers}
+    found = {
+        str(address): answer for address, answer in answers.items() if answer and not isinstance(answer, ServerError)
+    }
+    sentinels = {
+        view.address for snapshot in snapshots for view in snapshot.monitoring_sentinels if str(view.address) in servers
+    }
     answers = pool.gather(sentinels, lambda address: _of_sentinel(pool, address))
-    return found | {str(address): it for address, it in answers.items() if not isinstance(it, ServerError)}
+    return found | {str(address): answer for address, answer in answers.items() if not isinstance(answer, ServerError)}
 
 
 def _has_any(nodes: Iterable[NodeView], servers: Collection[str]) -> bool:
-    return not servers or any(str(it.address) in servers for it in nodes)
+    return not servers or any(str(node.address) in servers for node in nodes)
 
 
 def _pairs(reply: Any) -> dict[str, Any]:
@@ -63,10 +67,10 @@ def _of_node(pool: ConnectionPool, node: NodeView, salt: str) -> dict[str, Any]:
     named = {canonical_name(name): str(value or "") for name, value in _pairs(settings).items()}
     ours = ("replicaof", "masteruser") if is_held(node) else ("replicaof",)
     lines: list[Line] = [(name, [value]) for name, value in named.items() if name not in ours]
-    rows = (it.split() for it in users or ())
+    rows = (user.split() for user in users or ())
     lines += [("user", words[1:]) for words in rows if words[0] == "user"]
     loaded = map(_pairs, modules) if isinstance(modules, list) else ()
-    lines += [("loadmodule", [it["path"], *it["args"]]) for it in loaded if it.get("path")]
+    lines += [("loadmodule", [module["path"], *module["args"]]) for module in loaded if module.get("path")]
     calls = parse_commands(str(statistics))
     # Before Redis 7.0, the statistics do not tell CONFIG SET from CONFIG GET.
     counts_subcommands = "config|get" in calls

@@ -27,7 +27,10 @@ def inspect(machine: Machine, engine: str, *names: str) -> Optional[List[Inspect
     if answer.status and "no such" not in answer.error.lower().replace("no such file", ""):
         machine.note_failure(f"{engine} inspect", answer)
         return None
-    return [{**it, "container": f"{engine}/{it['Name'].lstrip('/')}"} for it in json.loads(answer.out or "[]")]
+    return [
+        {**container, "container": f"{engine}/{container['Name'].lstrip('/')}"}
+        for container in json.loads(answer.out or "[]")
+    ]
 
 
 def running_containers(machine: Machine) -> List[Inspected]:
@@ -43,8 +46,8 @@ def running_containers(machine: Machine) -> List[Inspected]:
 def unlisted_runners(processes: Processes) -> List[str]:
     """Return what runs those servers that no engine shows to root, judging by their control groups."""
     found = (
-        next((name for pattern, name in _UNLISTED_BY_CGROUP.items() if re.search(pattern, it.cgroup)), "")
-        for it in processes.servers.values()
+        next((name for pattern, name in _UNLISTED_BY_CGROUP.items() if re.search(pattern, server.cgroup)), "")
+        for server in processes.servers.values()
     )
     return sorted(set(filter(None, found)))
 
@@ -54,12 +57,12 @@ def aliases(container: Inspected) -> List[str]:
     found = [container["Config"].get("Hostname")]
     for network in (container["NetworkSettings"].get("Networks") or {}).values():
         found += [network.get("IPAddress"), network.get("GlobalIPv6Address"), *(network.get("Aliases") or ())]
-    return [it for it in found if it]
+    return [alias for alias in found if alias]
 
 
 def mounts(machine: Machine, container: Inspected) -> Dict[str, str]:
     """Return the source of each mount by its path in the container. That of a tmpfs is empty."""
-    found = {it["Destination"]: it.get("Source") or "" for it in container.get("Mounts") or ()}
+    found = {mount["Destination"]: mount.get("Source") or "" for mount in container.get("Mounts") or ()}
     return {place: source and machine.real_path(source) for place, source in found.items()}
 
 
@@ -67,7 +70,12 @@ def addresses(container: Inspected) -> List[str]:
     """Return the IP addresses that a container has, each with the length of its network's prefix."""
     networks = (container["NetworkSettings"].get("Networks") or {}).values()
     keys = (("IPAddress", "IPPrefixLen"), ("GlobalIPv6Address", "GlobalIPv6PrefixLen"))
-    return [f"{it[address]}/{it[length]}" for it in networks for address, length in keys if it.get(address)]
+    return [
+        f"{network[address]}/{network[length]}"
+        for network in networks
+        for address, length in keys
+        if network.get(address)
+    ]
 
 
 def ended_starts(machine: Machine, container: str, since_s: int) -> int:
@@ -77,8 +85,10 @@ def ended_starts(machine: Machine, container: str, since_s: int) -> int:
     options = (f"--since={since_s}", until, f"--filter=container={name}", "--format={{json .}}")
     events = map(json.loads, machine.ask(engine, "events", *options, timeout_s=ENGINE_TIMEOUT_S).splitlines())
     # Docker's filter also passes longer names.
-    own = (it for it in events if name == (it.get("Name") or it["Actor"]["Attributes"].get("name")))
-    kinds = [kind for kind in (it.get("Action") or it["Status"] for it in own) if kind in ("start", "die", "died")]
+    own = (event for event in events if name == (event.get("Name") or event["Actor"]["Attributes"].get("name")))
+    kinds = [
+        kind for kind in (event.get("Action") or event["Status"] for event in own) if kind in ("start", "die", "died")
+    ]
     return sum(earlier == "start" != later for earlier, later in zip(kinds, kinds[1:]))
 
 
@@ -87,7 +97,7 @@ def describe(machine: Machine, processes: Processes, container: Inspected) -> Di
     host_config, labels = container["HostConfig"], container["Config"].get("Labels") or {}
     # That leaves out health checks, which do not descend from the first process.
     inside = processes.below(str(container["State"]["Pid"]))
-    servers = [it for it in inside if it.pid in processes.servers]
+    servers = [process for process in inside if process.pid in processes.servers]
     return {
         "container": container["container"],
         "id": container["Id"],
@@ -98,12 +108,14 @@ def describe(machine: Machine, processes: Processes, container: Inspected) -> Di
         "removes": host_config.get("AutoRemove"),
         "alias": aliases(container),
         "published": [
-            {"inner": inner, "outer": it.get("HostPort"), "address": it.get("HostIp")}
+            {"inner": inner, "outer": binding.get("HostPort"), "address": binding.get("HostIp")}
             for inner, bindings in (container["NetworkSettings"].get("Ports") or {}).items()
-            for it in bindings or ()
+            for binding in bindings or ()
         ],
         "mount": mounts(machine, container),
         "manager": next((name for label, name in _MANAGER_BY_LABEL.items() if label in labels), ""),
-        "server": [{"pid": it.pid, "own_pid": it.own_pid, "ports": ports_of(machine, it)} for it in servers],
-        "other": [it.name for it in inside if it not in servers],
+        "server": [
+            {"pid": server.pid, "own_pid": server.own_pid, "ports": ports_of(machine, server)} for server in servers
+        ],
+        "other": [process.name for process in inside if process not in servers],
     }

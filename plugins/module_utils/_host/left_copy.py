@@ -33,7 +33,7 @@ def has_same_comments(copy: str, file: str) -> bool:
 
     def comments(text: str) -> List[str]:
         lines = map(str.strip, text.split("\n"))
-        return [it for it in lines if it.startswith("#") and not it.startswith((SIGNATURE, DISABLED))]
+        return [line for line in lines if line.startswith("#") and not line.startswith((SIGNATURE, DISABLED))]
 
     return SIGNATURE in file and comments(copy) == comments(file)
 

@@ -79,7 +79,7 @@ def _explains(entry: _Entry) -> bool:
 
 def of_output(lines: Sequence[str]) -> Iterator[str]:
     """Yield the server's warnings and errors in a journal or a container's output, and the unusual lines of others."""
-    for line in _without_crash_reports([_OF_COMPOSE.sub("", _COLOUR.sub("", it)) for it in lines]):
+    for line in _without_crash_reports([_OF_COMPOSE.sub("", _COLOUR.sub("", printed)) for printed in lines]):
         entry = _entry(line)
         if entry and _explains(entry):
             yield entry.text
@@ -118,7 +118,7 @@ def _without_crash_reports(lines: Sequence[str]) -> Iterator[str]:
 def to_show(lines: Iterable[str]) -> List[str]:
     """Return the last distinct lines, without secrets. A unit that is restarted again and again repeats itself."""
     shown: List[str] = []
-    for line in dict.fromkeys(_CONNECTION.sub("", it) for it in reversed(list(lines))):
+    for line in dict.fromkeys(_CONNECTION.sub("", logged) for logged in reversed(list(lines))):
         safe = without_secrets(line)[:_SHOWN_CHARACTERS]
         if safe and safe not in shown:
             shown.insert(0, safe)

@@ -42,8 +42,8 @@ class _Survey:
         self.processes, self.units = Processes(machine), Units(machine)
         self.facts: Dict[str, Any] = {}
         self.servers = {
-            pid: Server(pid, it.own_pid, [it.title_port], self._is_stale(pid))
-            for pid, it in self.processes.servers.items()
+            pid: Server(pid, process.own_pid, [process.title_port], self._is_stale(pid))
+            for pid, process in self.processes.servers.items()
         }
         self._asked: List[str] = []
 
@@ -75,8 +75,8 @@ class _Survey:
         """Note a checksum of the host's own files for a unit, whether or not systemd has read them."""
         # systemd itself lists a new drop-in only after a reload.
         names = sorted({name, re.sub("@.*", "@", name)})
-        patterns = (f"/etc/systemd/system/{it}.service{end}" for it in names for end in ("", ".d/*.conf"))
-        text = "".join(self.machine.read(path) for it in patterns for path in sorted(self.machine.find(it)))
+        patterns = (f"/etc/systemd/system/{unit}.service{end}" for unit in names for end in ("", ".d/*.conf"))
+        text = "".join(self.machine.read(path) for pattern in patterns for path in sorted(self.machine.find(pattern)))
         self.map("definition", name, str(zlib.crc32(text.encode())))
 
     def _runs_only_servers(self, name: str) -> bool:
@@ -87,8 +87,9 @@ class _Survey:
 
         # A child that has just ended has no program.
         return all(
-            it.pid in self.pids or (it.parent in self.pids and program(it.pid) in ("", program(it.parent)))
-            for it in self.processes.in_unit(name)
+            process.pid in self.pids
+            or (process.parent in self.pids and program(process.pid) in ("", program(process.parent)))
+            for process in self.processes.in_unit(name)
         )
 
     def service(self, name: str) -> None:
@@ -120,9 +121,9 @@ class _Survey:
     def _unit(self, name: str) -> None:
         unit = self.units[name]
         self.map("unit", name, name_of(unit))
-        for it in self.processes.in_unit(name_of(unit)):
-            if it.pid in self.processes.servers and not {it.pid, it.own_pid} & set(self.pids):
-                self.map("other", name, it.own_pid)
+        for process in self.processes.in_unit(name_of(unit)):
+            if process.pid in self.processes.servers and not {process.pid, process.own_pid} & set(self.pids):
+                self.map("other", name, process.own_pid)
         self.list("stopped", name, is_stopped(unit))
         self.list("changed", name, is_changed(unit))
         if not self.units.starts_at_boot(name):
@@ -148,22 +149,22 @@ class _Survey:
         if not running:
             return
         engines = filter(is_engine, self.processes.by_pid.values())
-        clients = [read_client(it, self.machine.link(f"/proc/{it.pid}/cwd")) for it in engines]
+        clients = [read_client(engine, self.machine.link(f"/proc/{engine.pid}/cwd")) for engine in engines]
         failures = len(self.machine.unanswered)
-        services = {name_of(it): it for it in self.units.show("*.service")}
+        services = {name_of(unit): unit for unit in self.units.show("*.service")}
         if len(self.machine.unanswered) > failures:
             # Without the units, each container would seem to have no owner.
             return
         scripts = {name: self._script_of(unit) for name, unit in services.items()}
-        owners = Owners(running, self.processes, [it for it in clients if it], services, scripts)
-        self.facts["container"] = [self._container(it, owners) for it in running]
+        owners = Owners(running, self.processes, [client for client in clients if client], services, scripts)
+        self.facts["container"] = [self._container(container, owners) for container in running]
 
     def _script_of(self, unit: Properties) -> str:
         """Return the commands of a unit whose main process is a shell, with the text of its script."""
         main = self.processes.by_pid.get(unit.get("MainPID", ""))
         if not (main and is_shell(main)):
             return ""
-        file = next((it for it in main.words[1:] if not it.startswith("-")), "")
+        file = next((word for word in main.words[1:] if not word.startswith("-")), "")
         text = self.machine.read(file) if file.startswith("/") and self.machine.written_s(file) else ""
         return "\n".join([" ".join(main.words), text, unit.get("ExecStop", ""), unit.get("ExecStopPost", "")])
 
@@ -207,8 +208,12 @@ def look(
         survey.facts["edited"] = list(filter(survey.units.is_edited, survey.facts.get("main", ())))
     paths = {pid: machine.link(f"/proc/{pid}/exe").replace(_DELETED, "") for pid in programs if pid in servers}
     if paths or owners or packages:
-        survey.facts.update(package_facts(machine, {pid: it for pid, it in paths.items() if it}, owners, packages))
+        survey.facts.update(
+            package_facts(machine, {pid: path for pid, path in paths.items() if path}, owners, packages)
+        )
     owner = survey.facts.pop("owner", {})
-    survey.facts["process"] = [it._replace(package=owner.get(pid, ""))._asdict() for pid, it in survey.servers.items()]
+    survey.facts["process"] = [
+        server._replace(package=owner.get(pid, ""))._asdict() for pid, server in survey.servers.items()
+    ]
     login = {"address": machine.run("hostname", "-I").out.split(), "user": machine.user()}
     return {**survey.facts, **login, "unanswered": machine.unanswered}

@@ -112,8 +112,8 @@ class Machine:
 
     def changed_s(self, path: str) -> float:
         """Return the latest ctime of a file, and of the links that lead to it. Unlike the mtime, nobody can set it."""
-        links = (it for it in (Path(path), *Path(path).parents) if it.is_symlink() and it.parts[1] != "proc")
-        return max([os.stat(path).st_ctime, *(it.lstat().st_ctime for it in links)])
+        links = (part for part in (Path(path), *Path(path).parents) if part.is_symlink() and part.parts[1] != "proc")
+        return max([os.stat(path).st_ctime, *(link.lstat().st_ctime for link in links)])
 
     def started_s(self, pid: str) -> float:
         """Return when a process started. The boot time has only whole seconds, and the uptime may be a container's."""

@@ -75,8 +75,8 @@ def _label(container: Inspected, name: str) -> str:
 
 
 def _are_of_one_up(*containers: Inspected) -> bool:
-    one, other = (datetime.strptime(it["Created"][:19], "%Y-%m-%dT%H:%M:%S") for it in containers)
-    return abs((one - other).total_seconds()) <= _ONE_UP_S
+    first, second = (datetime.strptime(container["Created"][:19], "%Y-%m-%dT%H:%M:%S") for container in containers)
+    return abs((first - second).total_seconds()) <= _ONE_UP_S
 
 
 def _names(client: Client, container: Inspected) -> bool:
@@ -85,7 +85,8 @@ def _names(client: Client, container: Inspected) -> bool:
         return bool(_label(container, _PROJECT)) and _names_project(client, container)
     named = _values(client.arguments, "--name")[:1] if client.verb == "run" else client.arguments
     return any(
-        it == container["Name"].lstrip("/") or (len(it) >= 12 and container["Id"].startswith(it)) for it in named
+        word == container["Name"].lstrip("/") or (len(word) >= 12 and container["Id"].startswith(word))
+        for word in named
     )
 
 
@@ -119,11 +120,13 @@ class Owners:
     ) -> None:
         self._processes, self._units = processes, units
         # A script that is attached to a container of its own only mentions the others.
-        attached = {it.unit for it in clients if it.verb in _RUNS}
+        attached = {client.unit for client in clients if client.verb in _RUNS}
         removing = (unit for unit, text in scripts.items() if unit not in attached and _REMOVAL.search(text))
         self._removing = {unit: re.findall(r"[\w./:-]+", scripts[unit]) for unit in removing}
-        self._clients = [it for it in clients if it.unit in units]
-        self._strays = [it for it in self._clients if not any(_names(it, container) for container in containers)]
+        self._clients = [client for client in clients if client.unit in units]
+        self._strays = [
+            client for client in self._clients if not any(_names(client, container) for container in containers)
+        ]
         self._containers = containers
 
     def of(self, container: Inspected) -> Dict[str, Any]:
@@ -134,10 +137,10 @@ class Owners:
             # The control group does not tell: that of a conmon is older than a unit that has adopted the container.
             if conmon and conmon.name == "conmon" and unit.get("MainPID") == conmon.pid:
                 return {"owner": name}
-        clients = [it for it in self._clients if _names(it, container)]
-        running = {it.unit for it in clients if it.verb in _RUNS}
+        clients = [client for client in self._clients if _names(client, container)]
+        running = {client.unit for client in clients if client.verb in _RUNS}
         if len(running) == 1 and self._runs_only_containers(*running):
-            outlives_it = all(self._outlives(it, container) for it in clients if it.verb in _RUNS)
+            outlives_it = all(self._outlives(client, container) for client in clients if client.verb in _RUNS)
             return {"owner": running.pop(), "outlives_it": outlives_it}
         return {"suspect": sorted(running or self._suspects(container, clients))}
 
@@ -145,21 +148,30 @@ class Owners:
         """Return whether a unit has nothing but engines, and scripts around them. A supervisor has more."""
 
         def is_of_engine(process: Process) -> bool:
-            return any(is_engine(it) or it.name == "conmon" for it in self._processes.lineage(process.pid))
+            return any(
+                is_engine(ancestor) or ancestor.name == "conmon" for ancestor in self._processes.lineage(process.pid)
+            )
 
         main = self._processes.by_pid.get(self._units[name].get("MainPID", ""))
-        programs = {_program(it) for it in self._processes.in_unit(name) if not is_of_engine(it)}
+        programs = {_program(process) for process in self._processes.in_unit(name) if not is_of_engine(process)}
         # A process that has just ended has no program.
         return bool(main and is_engine(main)) or programs <= {"", *_SCRIPT_PARTS}
 
     def _outlives(self, client: Client, container: Inspected) -> bool:
         """Return whether a client goes on when a container stops. Compose ends only with the last one of its project."""
-        others = [it for it in self._containers if it is not container and it["State"]["Pid"] and _names(client, it)]
-        services = {_label(it, "com.docker.compose.service") for it in (container, *others)}
-        is_strict = any(it.startswith(("--abort-on", "--exit-code-from")) or it in services for it in client.arguments)
+        others = [
+            other
+            for other in self._containers
+            if other is not container and other["State"]["Pid"] and _names(client, other)
+        ]
+        services = {_label(member, "com.docker.compose.service") for member in (container, *others)}
+        is_strict = any(
+            argument.startswith(("--abort-on", "--exit-code-from")) or argument in services
+            for argument in client.arguments
+        )
         if self._acts_on_stop(client.unit):
             # Compose does not wait for a container that another command has added to the project.
-            others = [it for it in others if _are_of_one_up(it, container)]
+            others = [other for other in others if _are_of_one_up(other, container)]
         return client.is_compose and bool(others) and not is_strict
 
     def _acts_on_stop(self, unit: str) -> bool:
@@ -168,16 +180,20 @@ class Owners:
     def _suspects(self, container: Inspected, clients: Sequence[Client]) -> Set[str]:
         """Return the units that may act when a container stops, although none is seen to run it."""
         # A unit that only passes on the log has no command for its stop.
-        found = {it.unit for it in clients if self._acts_on_stop(it.unit)}
+        found = {client.unit for client in clients if self._acts_on_stop(client.unit)}
         # A script may start the container in the background, poll it, and delete it when it has stopped.
         found |= {unit for unit, words in self._removing.items() if container["Name"].lstrip("/") in words}
-        for it in self._strays:
-            is_unnamed = it.verb == "run" and "--name" not in it.arguments
-            if is_unnamed and container["Config"].get("AttachStdout") and container["Config"]["Image"] in it.arguments:
-                found.add(it.unit)
+        for stray in self._strays:
+            is_unnamed = stray.verb == "run" and "--name" not in stray.arguments
+            if (
+                is_unnamed
+                and container["Config"].get("AttachStdout")
+                and container["Config"]["Image"] in stray.arguments
+            ):
+                found.add(stray.unit)
             # The environment may name its project.
-            if it.is_compose and it.verb in _RUNS and _label(container, _PROJECT):
-                found.add(it.unit)
+            if stray.is_compose and stray.verb in _RUNS and _label(container, _PROJECT):
+                found.add(stray.unit)
         # Podman notes the unit that has created a container, as that of a Quadlet with a pod.
         creator = _label(container, "PODMAN_SYSTEMD_UNIT").rpartition(".")[0]
         return found | ({creator} if self._units.get(creator, {}).get("MainPID", "0") != "0" else set())

@@ -36,7 +36,7 @@ class Rpm:
         installed = self._machine.run("rpm", "-q", "--qf", r"= %{NAME} %{EVR}\n", "--", *names)
         query = ("-q", "--cacheonly", "repoquery", "--upgrades", "--latest-limit", "1", "--qf", r"= %{name} %{evr}\n")
         answers = {"installed": installed, "available": self._machine.run("dnf", *query, *names)}
-        return {fact: dict(re.findall(r"^= (\S+) (\S+)", it.out, re.M)) for fact, it in answers.items()}
+        return {fact: dict(re.findall(r"^= (\S+) (\S+)", answer.out, re.M)) for fact, answer in answers.items()}
 
 
 class Dpkg:

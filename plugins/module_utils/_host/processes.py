@@ -57,17 +57,17 @@ class Processes:
 
     def __init__(self, machine: Machine) -> None:
         read = (_read(machine, folder) for folder in machine.find("/proc/[0-9]*"))
-        self.by_pid: Dict[str, Process] = {it.pid: it for it in read if it.name}
-        alike = {pid: it for pid, it in self.by_pid.items() if _is_server(it)}
+        self.by_pid: Dict[str, Process] = {process.pid: process for process in read if process.name}
+        alike = {pid: process for pid, process in self.by_pid.items() if _is_server(process)}
         # A script that starts a Sentinel and then becomes the node leaves one server the parent of the other.
         self.servers = {
-            pid: it
-            for pid, it in alike.items()
-            if it.parent not in alike or it.title_port not in ("", alike[it.parent].title_port)
+            pid: process
+            for pid, process in alike.items()
+            if process.parent not in alike or process.title_port not in ("", alike[process.parent].title_port)
         }
 
     def in_unit(self, unit: str) -> List[Process]:
-        return [it for it in self.by_pid.values() if f"/{unit}.service" in it.cgroup]
+        return [process for process in self.by_pid.values() if f"/{unit}.service" in process.cgroup]
 
     def lineage(self, pid: str) -> Iterator[Process]:
         """Yield a process, its parent, and so on."""
@@ -83,7 +83,7 @@ class Processes:
         found = [self.by_pid[first]] if first in self.by_pid else []
         for parent in found:
             if parent.pid not in self.servers:
-                found += [it for it in self.by_pid.values() if it.parent == parent.pid and it.pid != first]
+                found += [child for child in self.by_pid.values() if child.parent == parent.pid and child.pid != first]
         return found
 
 
@@ -104,7 +104,7 @@ def is_server_program(path: str) -> bool:
 def _is_server(process: Process) -> bool:
     program = process.words[0].partition(" ")[0]
     # A script has its own name, cut to 15 characters, so that redis-sentinel-wrapper would pass for a Sentinel.
-    is_script = any(it.rpartition("/")[2].startswith(process.name) for it in process.words[1:])
+    is_script = any(word.rpartition("/")[2].startswith(process.name) for word in process.words[1:])
     has_name = _SERVER_NAME.match(process.name) and not is_script
     # A process that has ended keeps only its name.
     return bool(program and (is_server_program(program) or has_name or process.title_port))

@@ -122,7 +122,7 @@ class Units:
         if state in ("", "enabled", "alias") or self[name].get("TriggeredBy"):
             return True
         wanting = self._machine.ask("systemctl", "list-dependencies", "--reverse", "--all", "--plain", "--", name)
-        targets = {it for it in wanting.split() if it.endswith(".target")}
+        targets = {unit for unit in wanting.split() if unit.endswith(".target")}
         # WantedBy=default.target shows under the real name of that target.
         return "multi-user.target" in targets or (bool(targets) and self["default.target"].get("Id") in targets)
 
@@ -131,8 +131,10 @@ class Units:
         found = [self[name].get("Id", name)]
         self._known.setdefault(found[0], self[name])
         for unit in found:
-            further = {it for key in _STOPPED_WITH_IT for it in self[unit].get(key, "").split()} - set(found)
+            further = {dependent for key in _STOPPED_WITH_IT for dependent in self[unit].get(key, "").split()} - set(
+                found
+            )
             self.load(further)
             found += sorted(further)
-        services = (self[it] for it in found[1:] if it.endswith(".service"))
-        return sorted(name_of(it) for it in services if it.get("ActiveState") in ("active", "reloading"))
+        services = (self[dependent] for dependent in found[1:] if dependent.endswith(".service"))
+        return sorted(name_of(service) for service in services if service.get("ActiveState") in ("active", "reloading"))

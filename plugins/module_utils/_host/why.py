@@ -24,13 +24,13 @@ def why(machine: Machine, age_s: int, servers: Sequence[Mapping[str, Any]]) -> L
     A server has a ``port``. It may have a ``unit``, a ``container`` with its ``mounts``, and a configuration ``file``.
     """
     since_s, units = int(machine.now_s()) - age_s, Units(machine)
-    return [_seen(machine, units, it, since_s) for it in servers]
+    return [_seen(machine, units, server, since_s) for server in servers]
 
 
 def _seen(machine: Machine, units: Units, server: Mapping[str, Any], since_s: int) -> Dict[str, Any]:
     unit, container = server["unit"], server["container"]
     found = inspect(machine, *container.split("/", 1)) if container else []
-    pids = ["self", *(str(it["State"]["Pid"]) for it in found or ())]
+    pids = ["self", *(str(inspected["State"]["Pid"]) for inspected in found or ())]
     seen = _unit_standing(units[unit]) if unit else _container_standing(found) if container else {}
     seen["listens"] = any(port == server["port"] for pid in pids for port, _inode in listening(machine, pid))
     seen["address"] = addresses(found[0]) if found else []
@@ -38,7 +38,7 @@ def _seen(machine: Machine, units: Units, server: Mapping[str, Any], since_s: in
         seen["ended_starts"] = ended_starts(machine, container, since_s)
     places = mounts(machine, found[0]) if found else server["mounts"] if container else None
     files = read_files(machine, source_of(server["file"], places), lambda path: source_of(path, places))
-    if last_value(files.lines, "requirepass") and any(machine.may(it, os.R_OK) for it in files.acl_paths):
+    if last_value(files.lines, "requirepass") and any(machine.may(path, os.R_OK) for path in files.acl_paths):
         seen["loses_password"] = not re.search("^user default .*[>#]", machine.read(files.acl_paths[0]), re.M)
     printed = _output(machine, unit if "state" in seen else "", container if found else "", since_s)
     log = last_value(files.lines, "logfile")

@@ -56,7 +56,9 @@ def _fewer_events(master: str, replica: str) -> bool:
 def misses_events(master: str, replica: str, channel: str) -> bool:
     """Return whether a keyspace channel gets events with the master's ``notify-keyspace-events`` that the replica's lacks."""
     kind = "E" if channel.startswith("__keyevent@") else "K"
-    ours, theirs = (set(it.replace("A", _ALL_EVENTS)) - {"K", "E"} if kind in it else set() for it in (master, replica))
+    ours, theirs = (
+        set(events.replace("A", _ALL_EVENTS)) - {"K", "E"} if kind in events else set() for events in (master, replica)
+    )
     wanted = _CLASS_OF_EVENT.get(channel.partition(":")[2]) if kind == "E" else None
     return wanted in ours - theirs if wanted else bool(ours - theirs)
 

@@ -61,7 +61,7 @@ def _become_module(program: bytes, environment: Mapping[str, Any], folder: str, 
         os.dup2(source, stream)
     # The lock and the watcher outlive the module, and Ansible would wait for the end of its pipes.
     os.closerange(3, max(map(int, os.listdir("/proc/self/fd"))) + 1)
-    sys.stdout, sys.stderr = (open(it, "w", encoding="utf-8", closefd=False) for it in (1, 2))  # noqa: SIM115 - they stay open until the end
+    sys.stdout, sys.stderr = (open(descriptor, "w", encoding="utf-8", closefd=False) for descriptor in (1, 2))  # noqa: SIM115 - they stay open until the end
     os.chdir(folder)
     os.environ.update({name: str(value) for name, value in environment.items()})
     sys.argv = ["-"]

@@ -73,26 +73,27 @@ class HostFiles:
         """Return what each host shows about its files, and how they differ from what the servers run."""
         answers = self.run_script(dict.fromkeys(files, "look"))
         # A new note would forget the moment at which a killed run has made its copy.
-        return self._compared(answers, files, running, writes_note and not any(it.files.left for it in answers))
+        return self._compared(answers, files, running, writes_note and not any(answer.files.left for answer in answers))
 
     def copy(self, files: Sequence[NodeFile], running: Result, action: str = "copy") -> list[Answer]:
         """Copy the files, and compare them. The copy of a killed run stays if nobody has changed the file since."""
         answers = self._compared(self.run_script(dict.fromkeys(files, action)), files, running, writes_note=True)
-        by_host = {it.item.host: it for it in answers}
-        left = (it for it in files if it.host in by_host and it.path in by_host[it.host].files.left)
-        verdicts = {it: by_host[it.host].comparison(it).verdict or SET_ASIDE for it in left}
+        by_host = {answer.item.host: answer for answer in answers}
+        left = (file for file in files if file.host in by_host and file.path in by_host[file.host].files.left)
+        verdicts = {file: by_host[file.host].comparison(file).verdict or SET_ASIDE for file in left}
         again = self.run_script({file: verdict for file, verdict in verdicts.items() if verdict != RESUME})
-        return list({**by_host, **{it.item.host: it for it in again if it.failure}}.values())
+        return list({**by_host, **{answer.item.host: answer for answer in again if answer.failure}}.values())
 
     def run_script(self, actions: Mapping[NodeFile, str]) -> list[Answer]:
         """Run an action of redis_ha_pending_edits.sh for each file of a node, and return each host's answer."""
         script = (_FILES / "redis_ha_pending_edits.sh").read_bytes()
         arguments = script_arguments(actions)
-        results = self._run({host: (f"/bin/sh -s -- {shlex.join(it)}", script) for host, it in arguments.items()})
+        results = self._run({host: (f"/bin/sh -s -- {shlex.join(words)}", script) for host, words in arguments.items()})
         answers = [
-            parse(Answer, {**results[host], "item": {"host": host, "action": it[0]}}) for host, it in arguments.items()
+            parse(Answer, {**results[host], "item": {"host": host, "action": words[0]}})
+            for host, words in arguments.items()
         ]
-        self.has_written |= any(it.files.written for it in answers)
+        self.has_written |= any(answer.files.written for answer in answers)
         return answers
 
     def compare(
@@ -124,9 +125,11 @@ class HostFiles:
         for host, result in results.items():
             answers = re.search(r"^compared (.*)", result.get("stdout", ""), re.M)
             # An error of Python could quote a line of the file.
-            failed = {it["address"]: {"fault": "python3 is missing or has failed"} for it in questions[host]}
-            for server, it in (json.loads(answers[1]) if answers else failed).items():
-                found[server] = parse(Comparison, it, is_sentinel=found[server].is_sentinel)
+            failed = {
+                question["address"]: {"fault": "python3 is missing or has failed"} for question in questions[host]
+            }
+            for server, fields in (json.loads(answers[1]) if answers else failed).items():
+                found[server] = parse(Comparison, fields, is_sentinel=found[server].is_sentinel)
         return found
 
     def login(self, host: str) -> tuple[Any, dict[str, Any]]:
@@ -161,14 +164,14 @@ class HostFiles:
     def _compared(
         self, answers: Sequence[Answer], files: Sequence[NodeFile], running: Result, writes_note: bool
     ) -> list[Answer]:
-        by_host = {it.item.host: it for it in answers}
-        readable = [it for it in files if it.host not in by_host or by_host[it.host].has_seen(it)]
-        left = [it for it in readable if it.host in by_host and it.path in by_host[it.host].files.left]
+        by_host = {host_answer.item.host: host_answer for host_answer in answers}
+        readable = [file for file in files if file.host not in by_host or by_host[file.host].has_seen(file)]
+        left = [file for file in readable if file.host in by_host and file.path in by_host[file.host].files.left]
         found = self.compare(readable, running, writes_note, left)
-        for host in dict.fromkeys(it.host for it in readable):
+        for host in dict.fromkeys(file.host for file in readable):
             answer = by_host.get(host) or parse(Answer, {"item": {"host": host, "action": "compare"}, "rc": 0})
             by_host[host] = replace(
-                answer, comparisons={it.address: found[it.address] for it in readable if it.host == host}
+                answer, comparisons={file.address: found[file.address] for file in readable if file.host == host}
             )
         return list(by_host.values())
 
@@ -292,7 +295,10 @@ def _failure(error: Exception) -> dict[str, Any]:
 
 def _program(questions: Sequence[Result]) -> bytes:
     """Return the program that answers these questions. Its lines are short enough for a terminal."""
-    paths = {f"redis_ha.{it}": COLLECTION / "plugins/module_utils" / f"{it.replace('.', '/')}.py" for it in _SOURCES}
+    paths = {
+        f"redis_ha.{module}": COLLECTION / "plugins/module_utils" / f"{module.replace('.', '/')}.py"
+        for module in _SOURCES
+    }
     given = {"sources": [(name, path.read_text("utf-8")) for name, path in paths.items()], "questions": questions}
     packed = base64.encodebytes(zlib.compress(json.dumps(given).encode()))
     return (_FILES / "redis_ha_compare.py").read_bytes() + b'main("""\n' + packed + b'""")\n'

@@ -184,7 +184,11 @@ class InvocationReader:
                 **dict(_non_secret_connection_options({**exported, **self.connection, **resolved}, overridden)),
                 **options,
                 **placement,
-                **{name: it for name, it in references.items() if changes_host and not self._localhost_has(name)},
+                **{
+                    name: template
+                    for name, template in references.items()
+                    if changes_host and not self._localhost_has(name)
+                },
             },
             withheld=(*run.withheld, *(name for name in secrets if name not in references)),
             hooks=tuple(
@@ -274,7 +278,7 @@ class InvocationReader:
     def _localhost_has(self, option: str) -> bool:
         """Return whether a playbook finds this run's value of the option by itself, as in ``group_vars/all``."""
         names = [name for name in (option, f"redis_ha_{option}") if name in self._host_vars("localhost")]
-        return bool(names) and all(self._host_var_equals("localhost", it, self.connection[option]) for it in names)
+        return bool(names) and all(self._host_var_equals("localhost", name, self.connection[option]) for name in names)
 
     def _host_var_equals(self, host: str, variable: str, value: Any) -> bool:
         host_vars = self._host_vars(host)

@@ -67,4 +67,6 @@ def _print_what_is_left() -> None:
     for path in Path(constants.DEFAULT_LOCAL_TMP).glob(f"{_PREFIX}*.json"):
         history, records = json.loads(path.read_text(encoding="utf-8"))
         with contextlib.suppress(OSError):
-            history_file.append(history, [{**it, "ended_at": it["ended_at"] or in_utc(time.time())} for it in records])
+            history_file.append(
+                history, [{**record, "ended_at": record["ended_at"] or in_utc(time.time())} for record in records]
+            )

@@ -80,17 +80,25 @@ class OwnFiles:
 
     def _files_of(self, masters: Mapping[str, Any], changing: Collection[str]) -> list[NodeFile]:
         """Return the files on the play's hosts that will be rewritten, or of which a copy was left."""
-        views = {name: view for name, it in masters.items() if not is_down(view := parse(MasterView, it))}
+        views = {name: view for name, master in masters.items() if not is_down(view := parse(MasterView, master))}
         rows = ((name, node) for name, view in views.items() for node in view.nodes)
-        nodes = {it.address: (name, it) for name, it in rows if it.config_file and it.process_id and not it.foreign}
+        nodes = {
+            node.address: (name, node)
+            for name, node in rows
+            if node.config_file and node.process_id and not node.foreign
+        }
         rewritten = [address for address, (name, _node) in nodes.items() if name in changing or address in changing]
         hosts = self._hosts_of(views, [node for _name, node in nodes.values()]) if nodes else {}
-        files = [NodeFile(hosts[at], it.config_file, it.process_id, address=at) for at, (_name, it) in nodes.items()]
-        files = [it for it in files if it.host and (it.address in rewritten or os.access(_mark_of(it), os.F_OK))]
-        files = [it for it in files if self._is_at_its_node(it)]
-        if any(hosts.values()) and (others := set(rewritten) - {it.address for it in files}):
+        files = [
+            NodeFile(hosts[at], node.config_file, node.process_id, address=at) for at, (_name, node) in nodes.items()
+        ]
+        files = [
+            file for file in files if file.host and (file.address in rewritten or os.access(_mark_of(file), os.F_OK))
+        ]
+        files = [file for file in files if self._is_at_its_node(file)]
+        if any(hosts.values()) and (others := set(rewritten) - {file.address for file in files}):
             named = hosts_of(others, self._task_vars["ansible_play_hosts_all"], self._task_vars, self._action._templar)
-            where = abridged(sorted({named.get(it, it) for it in others}))
+            where = abridged(sorted({named.get(address, address) for address in others}))
             self._warnings.append((where, "the play does not log in, so any pending edits of redis.conf are erased"))
         return files
 
@@ -99,7 +107,9 @@ class OwnFiles:
         inventory, variables = Inventory(self._task_vars), self._task_vars
         # Of several names of one machine, one that the play has not lost comes first.
         names = dict.fromkeys([*variables["ansible_play_hosts"], *variables["ansible_play_hosts_all"]])
-        hosts: Mapping[str, Sequence[str]] = {it: addresses_of(inventory, it, self._action._templar) for it in names}
+        hosts: Mapping[str, Sequence[str]] = {
+            host: addresses_of(inventory, host, self._action._templar) for host in names
+        }
         if not all(host_of(node.address, hosts) for node in nodes):
             groups, address_map = read_groups(views, hosts), self._action._task.args.get("address_map")
             hosts = {**hosts, **hosts_found_indirectly(groups, hosts, (), address_map, look_up)}
@@ -142,49 +152,59 @@ class OwnFiles:
     def _copy(self, files: Sequence[NodeFile], running: Result) -> dict[NodeFile, Answer]:
         """Copy the files, and return each with its host's answer. A file in a container is returned with its mount."""
         lost = parse(Answer, {"msg": "the host has failed earlier in the play"})
-        reached = [it for it in files if it.host in self._task_vars["ansible_play_hosts"]]
-        answers = {it.host: lost for it in files} | {
-            it.item.host: it for it in self._hosts.copy(reached, running, "keep")
+        reached = [file for file in files if file.host in self._task_vars["ansible_play_hosts"]]
+        answers = {file.host: lost for file in files} | {
+            answer.item.host: answer for answer in self._hosts.copy(reached, running, "keep")
         }
-        missing = [it for it in files if it.path in answers[it.host].files.unreachable]
+        missing = [file for file in files if file.path in answers[file.host].files.unreachable]
         mounted: dict[NodeFile, NodeFile] = {}
-        for host in dict.fromkeys(it.host for it in missing):
+        for host in dict.fromkeys(file.host for file in missing):
             with contextlib.suppress(Exception):
-                mounted |= self._in_mounts([it for it in missing if it.host == host])
-        again = {it.item.host: it for it in self._hosts.copy(list(mounted.values()), running, "keep")}
-        return {mounted.get(it, it): (again if it in mounted else answers)[it.host] for it in files}
+                mounted |= self._in_mounts([file for file in missing if file.host == host])
+        again = {file.item.host: file for file in self._hosts.copy(list(mounted.values()), running, "keep")}
+        return {mounted.get(file, file): (again if file in mounted else answers)[file.host] for file in files}
 
     def _in_mounts(self, files: Sequence[NodeFile]) -> dict[NodeFile, NodeFile]:
         """Ask a host that has just answered where it has those of its ``files`` that containers have mounted."""
         action, variables = self._hosts.login(files[0].host)
-        asked = {"look": {"pids": [str(it.pid) for it in files]}}
+        asked = {"look": {"pids": [str(file.pid) for file in files]}}
         try:
             facts = action._execute_module("redis_ha.sentinel.ask_host", asked, task_vars=variables).get("facts")
         finally:
             action.cleanup(force=True)
             # Mitogen serves one connection at a time.
             action._connection.close()
-        servers = [{"address": it.address, "pid": it.pid, "config_file": it.path} for it in files]
+        servers = [{"address": file.address, "pid": file.pid, "config_file": file.path} for file in files]
         mounts = find_mounts([parse(Look, {"servers": servers, "facts": facts})])
-        found = ((it, mounts[it.address]) for it in files if it.address in mounts)
-        return {it: replace(it, path=mount.file, in_container=mount.in_container) for it, mount in found}
+        found = ((file, mounts[file.address]) for file in files if file.address in mounts)
+        return {file: replace(file, path=mount.file, in_container=mount.in_container) for file, mount in found}
 
     def _put_back(self, kept: Mapping[NodeFile, Answer], running: Result) -> None:
         """Leave the rewrite of each file that had no pending edit, restore the others, and name what stays unsaved."""
         self._hosts.timeouts = _PATIENCE_AFTERWARDS
-        found = {it.address: answer.comparison(it) for it, answer in kept.items()}
-        old = [it for it, answer in kept.items() if it.path in answer.files.unedited]
+        found = {kept_file.address: answer.comparison(kept_file) for kept_file, answer in kept.items()}
+        old = [kept_file for kept_file, answer in kept.items() if kept_file.path in answer.files.unedited]
         # The rewrite shows what the node does not: which of its values are not the defaults.
-        doubted = (it for it in kept if not (it in old or found[it.address].is_unedited or found[it.address].fault))
+        doubted = (
+            kept_file
+            for kept_file in kept
+            if not (kept_file in old or found[kept_file.address].is_unedited or found[kept_file.address].fault)
+        )
         found |= self._hosts.compare(doubted, running, True, of_copy=True)
-        unedited = [it for it in kept if it in old or found[it.address].is_unedited]
-        answers = self._hosts.run_script({it: "put_back_mode" if it in unedited else "put_back" for it in kept})
-        lost = {it.item.host for it in answers if it.rc is None}
+        unedited = [kept_file for kept_file in kept if kept_file in old or found[kept_file.address].is_unedited]
+        answers = self._hosts.run_script(
+            {kept_file: "put_back_mode" if kept_file in unedited else "put_back" for kept_file in kept}
+        )
+        lost = {answer.item.host for answer in answers if answer.rc is None}
         # The note must follow the rewrite, which has saved what was unsaved.
-        rewritten = [it for it in unedited if not (it.host in lost or found[it.address].fault)]
+        rewritten = [
+            kept_file for kept_file in unedited if not (kept_file.host in lost or found[kept_file.address].fault)
+        ]
         found |= self._hosts.compare(rewritten, running, True)
-        self._warnings += [(it.item.host, it.failure) for it in answers if it.failure and it.item.host not in lost]
-        failures = {it.item.host: it.failure for it in answers}
+        self._warnings += [
+            (answer.item.host, answer.failure) for answer in answers if answer.failure and answer.item.host not in lost
+        ]
+        failures = {answer.item.host: answer.failure for answer in answers}
         for file in kept:
             if file.host in lost:
                 self._warnings.append(
@@ -194,7 +214,7 @@ class OwnFiles:
             if not failures[file.host]:
                 _forget(file)
             if not (file in unedited and found[file.address].fault):
-                self._warnings += [(file.host, it) for it in only_in_memory(file.path, found[file.address])]
+                self._warnings += [(file.host, warning) for warning in only_in_memory(file.path, found[file.address])]
         self._warn()
 
     def _warn(self) -> None:

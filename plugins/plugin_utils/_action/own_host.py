@@ -96,9 +96,13 @@ class OwnHostAction(WindowAction):
         old_versions = {**before.facts.installed, **self.value_of("__rolling_old_versions")}
         self.terminal.show_lines(packages.installed_line(host, old_versions, look))
         new = restarted_since(before, look)
-        services = [it for it in services_now(self._planned, look) if it not in new or it in look.facts.outdated]
+        services = [
+            service
+            for service in services_now(self._planned, look)
+            if service not in new or service in look.facts.outdated
+        ]
         # The run stops a server in a container itself, so it must know beforehand that the unit can start it again.
-        owners = [it.unit for it in look.containers.values() if it.unit in services]
+        owners = [container.unit for container in look.containers.values() if container.unit in services]
         if needs_reload(look, services) and (cause := self._reload(*owners)):
             return {"failed": True, "msg": f"{cause} No server was stopped."}
         units = look.facts.units_of_servers
@@ -195,8 +199,10 @@ class OwnHostAction(WindowAction):
 
         main = look.facts.main.get(name, "")
         # A unit may run the containers of several servers, as with Compose. The nodes come first.
-        if containers := [it for it in look.containers.values() if it.service == look.unit_of(name)]:
-            stops = (run(it.container, it.server_pid, "stop", "stopping") for it in containers)
+        if containers := [
+            container for container in look.containers.values() if container.service == look.unit_of(name)
+        ]:
+            stops = (run(container.container, container.server_pid, "stop", "stopping") for container in containers)
             cause = next(filter(None, stops), "")
             return cause or run(name, main if containers[0].unit else containers[0].pid, "start", "wait")
         return run(name, main, "start" if is_container(name) else "restart", "wait")

@@ -122,7 +122,11 @@ class DrainFormatter:
     def line(self, entry: Mapping[str, Any]) -> str:
         """Format the progress line for one finished switchover. Any remedy is printed at the end of the drain."""
         if self._record:
-            back = [options_of_failback(it) for it in entry["master"].get(COMMANDS, ()) if it.get("is_failback")]
+            back = [
+                options_of_failback(command)
+                for command in entry["master"].get(COMMANDS, ())
+                if command.get("is_failback")
+            ]
             self._record({**entry["master"], "way_back_options": back[0]} if back else entry["master"])
         self.step = f"{entry['count']} of {entry['of']}"
         return escaped(

@@ -48,7 +48,7 @@ class Sources:
         """Yield a task file and all that it names. ``folders`` are those of the files and roles that include it."""
         tasks = _load(file) or []
         # A pattern such as *.yml also matches inventories and playbooks.
-        if isinstance(tasks, list) and not any(isinstance(it, dict) and "hosts" in it for it in tasks):
+        if isinstance(tasks, list) and not any(isinstance(task, dict) and "hosts" in task for task in tasks):
             yield file
             yield from self._of_tasks(tasks, [os.path.dirname(file), *folders], around)
 
@@ -69,8 +69,8 @@ class Sources:
         elif action in _FOLDERS and name and not given.get("remote_src"):
             names, pattern = self._evaluated(name, tasks), self._pattern(name)
             if action == "script":
-                names, pattern = [shlex.split(it)[0] for it in names], shlex.split(pattern)[0]
-            inner = [os.path.join(it, _FOLDERS[action]) for it in folders]
+                names, pattern = [shlex.split(command)[0] for command in names], shlex.split(pattern)[0]
+            inner = [os.path.join(folder, _FOLDERS[action]) for folder in folders]
             inner += ["tasks"] if _FOLDERS[action] == "tasks" else []
             # A task may change a variable, so the pattern counts even if the names were found.
             found = [*_find(names, pattern, inner, folders), *_find([], pattern, inner, [])]
@@ -79,16 +79,21 @@ class Sources:
 
     def _of_role(self, name: str, tasks: Tasks, folders: Sequence[str]) -> Iterator[str]:
         names, collections = self._evaluated(name, tasks), getattr(sys.modules["ansible_collections"], "__path__", ())
-        parts = [it.split(".") for it in names if it.count(".") == 2]
-        names += [os.path.join(root, *it[:2], "roles", it[2]) for it in parts for root in collections]
+        parts = [full_name.split(".") for full_name in names if full_name.count(".") == 2]
+        names += [os.path.join(root, *part[:2], "roles", part[2]) for part in parts for root in collections]
         found = _find(names, self._pattern(name), self._role_folders, [os.curdir])
         for role in filter(os.path.isdir, self._new(found, tasks)):
             yield role
             # Ansible also looks for a dependency beside the role that has it.
             self._role_folders.append(os.path.dirname(role))
             for meta in map(_load, _matches(["meta/main.y*ml"], [role])):
-                needed = (it if isinstance(it, dict) else {"role": it} for it in (meta or {}).get("dependencies") or ())
-                yield from self._of_tasks(({"import_role": it} for it in needed), [role, *folders], tasks)
+                needed = (
+                    dependency if isinstance(dependency, dict) else {"role": dependency}
+                    for dependency in (meta or {}).get("dependencies") or ()
+                )
+                yield from self._of_tasks(
+                    ({"import_role": dependency} for dependency in needed), [role, *folders], tasks
+                )
             for file in _matches(["tasks/**/*.y*ml", "handlers/**/*.y*ml"], [role]):
                 yield from self.of_file(file, [role, *folders], tasks)
 
@@ -109,22 +114,22 @@ class Sources:
             return [name]
         scopes: list[dict[str, Any]] = [{}]
         for task in tasks:
-            scopes = [{**it, **(task.get("vars") or {})} for it in scopes]
-            item = (task.get("loop_control") or {}).get("loop_var", "item")
+            scopes = [{**scope, **(task.get("vars") or {})} for scope in scopes]
+            loop_var = (task.get("loop_control") or {}).get("loop_var", "item")
             # The patterns of with_fileglob become items, and are matched later.
             for loop in (task[key] for key in task if key == "loop" or key.startswith("with_")):
                 with contextlib.suppress(AnsibleError):
-                    scopes = [{**it, item: each} for it in scopes for each in _flat(value(loop, it))]
+                    scopes = [{**scope, loop_var: item} for scope in scopes for item in _flat(value(loop, scope))]
         with contextlib.suppress(AnsibleError):
-            return sorted({str(value(name, it) or "") for it in scopes} - {"", "/"})
+            return sorted({str(value(name, scope) or "") for scope in scopes} - {"", "/"})
         return []
 
     def _pattern(self, name: str) -> str:
         """Return the name with a star for each part that may vary."""
         with contextlib.suppress(jinja2.TemplateSyntaxError):
-            parts = (it for node in jinja2.Environment().parse(name).body for it in getattr(node, "nodes", [node]))
+            parts = (part for node in jinja2.Environment().parse(name).body for part in getattr(node, "nodes", [node]))
             fixed = {key: self._variables.get(key) for key in _FIXED}
-            return "".join(getattr(it, "data", "") or fixed.get(getattr(it, "name", "")) or "*" for it in parts)
+            return "".join(getattr(part, "data", "") or fixed.get(getattr(part, "name", "")) or "*" for part in parts)
         return "*"
 
 
@@ -138,17 +143,23 @@ def _find(names: Sequence[str], pattern: str, inner: Sequence[str], outer: Seque
     if not pattern.strip("*/."):
         return _matches(["*"], inner)
     # A pattern such as /opt/* must not stand for whole trees.
-    return [it for it in _matches([pattern], [*inner, *outer]) if os.path.isfile(it) or not os.path.isabs(pattern)]
+    return [
+        path for path in _matches([pattern], [*inner, *outer]) if os.path.isfile(path) or not os.path.isabs(pattern)
+    ]
 
 
 def _matches(patterns: Sequence[str], folders: Sequence[str]) -> list[str]:
-    places = (os.path.join(folder, os.path.expanduser(it)).replace("[", "[[]") for it in patterns for folder in folders)
-    found = (os.path.abspath(it) for place in places for it in sorted(glob.glob(place, recursive="/**/" in place)))
-    return [it for it in found if not is_of_the_collection(it)]
+    places = (
+        os.path.join(folder, os.path.expanduser(pattern)).replace("[", "[[]")
+        for pattern in patterns
+        for folder in folders
+    )
+    found = (os.path.abspath(path) for place in places for path in sorted(glob.glob(place, recursive="/**/" in place)))
+    return [path for path in found if not is_of_the_collection(path)]
 
 
 def _flat(items: Any) -> list[Any]:
-    return [it for part in items for it in _flat(part)] if isinstance(items, list) else [items]
+    return [leaf for part in items for leaf in _flat(part)] if isinstance(items, list) else [items]
 
 
 def _load(file: str) -> Any:

@@ -58,9 +58,9 @@ def given_to_tasks(variables: Variables, templar: Any, task_file: str) -> dict[s
     """
     inventory, own = Inventory(variables.all), variables.all["inventory_hostname"]
     # Only the resumed run may find facts in a cache, and both runs must look at the same files.
-    facts = {f"{prefix}{it}" for it in variables.all.get("ansible_facts", ()) for prefix in ("", "ansible_")}
+    facts = {f"{prefix}{fact}" for fact in variables.all.get("ansible_facts", ()) for prefix in ("", "ansible_")}
     unsteady = {"ansible_facts", *facts, *inventory.set_by_tasks(own)} - variables.extra
-    steady = {name: it for name, it in variables.all.items() if name not in unsteady}
+    steady = {name: value for name, value in variables.all.items() if name not in unsteady}
     sources = list(dict.fromkeys(Sources(templar, steady).of_file(task_file, [])))
     named: set[str] = set()
     checksums = []
@@ -75,24 +75,31 @@ def given_to_tasks(variables: Variables, templar: Any, task_file: str) -> dict[s
             raw = inventory.variables(host)
             names = sorted(_counted(inventory, host, raw.keys() & named))
             values |= {f"{name} of {host}": json.dumps(raw[name], skipkeys=True, default=str) for name in names}
-    return values | {f"file {number}": it for number, it in enumerate(checksums[1:])}
+    return values | {f"file {number}": checksum for number, checksum in enumerate(checksums[1:])}
 
 
 def contents(sources: Sequence[str], search_path: Sequence[str]) -> Iterator[bytes]:
     """Yield the content of each file in the ``sources``, and of the files that these read on the controller."""
     files = [
-        it for source in map(Path, sources) for it in [source, *sorted(source.rglob("*"))] if ".git" not in it.parts
+        path
+        for source in map(Path, sources)
+        for path in [source, *sorted(source.rglob("*"))]
+        if ".git" not in path.parts
     ]
-    for file in (it for it in files if os.path.isfile(it) and os.access(it, os.R_OK)):
+    for file in (path for path in files if os.path.isfile(path) and os.access(path, os.R_OK)):
         yield (content := file.read_bytes())
         for begin, operator, other in _FURTHER_FILE.findall(content) if len(content) < _MOST_TEXT_BYTES else ():
             name = glob.escape(os.fsdecode(begin + other)) + ("*" if operator and begin.strip(b"./") else "")
             folders = [
-                Path(it, below) for it in (str(file.parent), *search_path) for below in ("", "files", "templates")
+                Path(folder, below)
+                for folder in (str(file.parent), *search_path)
+                for below in ("", "files", "templates")
             ]
-            patterns = (os.path.join(glob.escape(str(it)), end) for it in folders for end in (name, name.lstrip("/")))
-            places = (Path(os.path.abspath(it)) for pattern in patterns for it in sorted(glob.glob(pattern)))
-            files += [it for it in dict.fromkeys(places) if it not in files]
+            patterns = (
+                os.path.join(glob.escape(str(folder)), end) for folder in folders for end in (name, name.lstrip("/"))
+            )
+            places = (Path(os.path.abspath(match)) for pattern in patterns for match in sorted(glob.glob(pattern)))
+            files += [place for place in dict.fromkeys(places) if place not in files]
 
 
 def _counted(inventory: Inventory, host: str, names: Set[str]) -> set[str]:
@@ -113,12 +120,12 @@ def steady_values(variables: Variables, names: Iterable[str], counted: Set[str])
 
     def parts(name: str) -> list[str]:
         found = [name]
-        for it in found:
-            found += set(re.findall(r"\w+", template(it))).intersection(counted).difference(found)
+        for part in found:
+            found += set(re.findall(r"\w+", template(part))).intersection(counted).difference(found)
         return found
 
     def varies(name: str) -> bool:
-        return any(_VARYING.search(template(it)) for it in parts(name))
+        return any(_VARYING.search(template(part)) for part in parts(name))
 
     wanted = {part for name in names for part in (parts(name) if varies(name) else [name])}
     return {name: variables.raw(name) if varies(name) else _value(variables, name) for name in wanted}

@@ -53,7 +53,9 @@ class UpgradeAction(OwnHostAction):
             return {"failed": True, "msg": no_package_message(look, unowned)}
         installed = self._upgrade(look)
         host, told = self.variables["inventory_hostname"], self._planned.upgrade_doubts
-        self.terminal.show_lines([f"Warning: On {host}, {it}" for it in installed.get("doubts", ()) if it not in told])
+        self.terminal.show_lines(
+            [f"Warning: On {host}, {doubt}" for doubt in installed.get("doubts", ()) if doubt not in told]
+        )
         return installed if installed.get("failed") else {**seen, "changed": installed["changed"]}
 
     def _detect_package_manager(self) -> dict[str, Any]:
@@ -110,7 +112,7 @@ class UpgradeAction(OwnHostAction):
         # apt also blames held packages if there are none, and names them only among other packages.
         if self._manager == "apt" and "held" in str(failed.get("msg")).lower():
             holds = self._command("apt-mark", "showhold").get("stdout", "").split()
-            if held := [it for it in holds if it in failed.get("stdout", "").split()]:
+            if held := [package for package in holds if package in failed.get("stdout", "").split()]:
                 return f"apt has a hold on {', '.join(held)}. To lift it, run: apt-mark unhold {' '.join(held)}"
         # dnf has the causes apart from its message.
         return ". ".join(map(str, [failed.get("msg"), *failed.get("failures", ())]))

@@ -221,14 +221,14 @@ class WindowAction(ActionBase):
         name, now = str(self.options.get("master_name") or ""), in_utc(time.time())
         versions = parse(Health, self.description.get("before")).snapshot.server_versions
         intents = [
-            intent(it.name, it.old_master, now, it.planned_master, it.server_versions or versions)
-            for it in (read_move(row, name) for row in planned)
-            if it.old_master and it.outcome not in ("unchanged", "refused")
+            intent(move.name, move.old_master, now, move.planned_master, move.server_versions or versions)
+            for move in (read_move(row, name) for row in planned)
+            if move.old_master and move.outcome not in ("unchanged", "refused")
         ]
         journal = self.history or str(Path(constants.DEFAULT_LOCAL_TMP, "redis_ha_moves"))
         noted = pending.Pending(self.run_id, self.author, (), pending.this_process(), ())
         noted = pending.load(journal).get(self.run_id, noted).with_results([*intents, *read_moves(results, name)])
-        moves = tuple(replace(it, new_master=promoted) for it in noted.moves) if promoted else noted.moves
+        moves = tuple(replace(move, new_master=promoted) for move in noted.moves) if promoted else noted.moves
         noted = replace(noted, moves=moves, servers=tuple(sorted({*noted.servers, *self.servers(moves)})))
         # A rolling maintenance tells of its failback itself.
         if "__move_back_is_failback" not in self.variables:
@@ -248,8 +248,8 @@ class WindowAction(ActionBase):
         ``noted`` has its switchovers, unless they are in the ``state`` of a rolling maintenance.
         """
         state, role = description.get("state") or {}, self.author.role
-        begun = [it for it in (*noted, *map(read_move, state.get("pending") or ())) if it.outcome == BEGUN]
-        known = [it for it in noted if it.outcome != BEGUN]
+        begun = [move for move in (*noted, *map(read_move, state.get("pending") or ())) if move.outcome == BEGUN]
+        known = [move for move in noted if move.outcome != BEGUN]
         window = read_window({**description, "failure": "The run was cut short."})
         is_vague = role not in _ONLY_MOVE_MASTERS
         so_far = "The run may have changed some servers." if is_vague else "This run has moved no master."
@@ -261,7 +261,7 @@ class WindowAction(ActionBase):
             summary=so_far if is_vague or not (noted or state) else "",
         )
         verdict = judge(window)
-        promoted = filter(None, (completed(it, it.new_master) for it in begun))
+        promoted = filter(None, (completed(move, move.new_master) for move in begun))
         # A recovery has no failback, and a replacement may have detached the old nodes.
         moves = [] if is_vague else [*verdict.moves_to_fail_back, *promoted]
         back = self.failback(moves, has_one_master=role == "failover")
@@ -276,7 +276,7 @@ class WindowAction(ActionBase):
         lines = [*verdict_lines(verdict), *(labelled(name, str(text)) for name, text in facts if text)]
         self.terminal.show_at_exit(self.summary_key, lines)
         if self.history:
-            has_changed = bool(window.visits or window.in_hand) or any(it.changed for it in verdict.own)
+            has_changed = bool(window.visits or window.in_hand) or any(move.changed for move in verdict.own)
             keys = {
                 **stop_keys(window.in_hand, "cut_short", _CUT_SHORT, command if label == "resume" else ""),
                 "changed": has_changed or (None if begun or is_vague else False),

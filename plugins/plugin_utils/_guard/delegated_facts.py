@@ -42,7 +42,9 @@ def fact_targets(loader: Any, paths: Iterable[str]) -> Targets:
 
 def delegated_facts(targets: Targets, leader: str) -> set[str]:
     """Return the facts that the files may set on ``leader``, the host that runs them, but only by delegating to it."""
-    return {name for name, it in targets.items() if NOT_DELEGATED not in it and it & {leader, ANY_HOST, IN_A_LOOP}}
+    return {
+        name for name, hosts in targets.items() if NOT_DELEGATED not in hosts and hosts & {leader, ANY_HOST, IN_A_LOOP}
+    }
 
 
 def _facts_in_file(loader: Any, files: tuple[str, ...], inherited: Mapping[str, str]) -> Facts:
@@ -54,8 +56,11 @@ def _facts_in_file(loader: Any, files: tuple[str, ...], inherited: Mapping[str, 
 
 
 def _facts_in_tasks(loader: Any, files: tuple[str, ...], tasks: Any, inherited: Mapping[str, str]) -> Facts:
-    for task in [it for it in tasks if isinstance(it, Mapping)] if isinstance(tasks, list) else ():
-        keywords = {**inherited, **{key: str(it) for key, it in task.items() if str(key).startswith(_KEYWORDS)}}
+    for task in [candidate for candidate in tasks if isinstance(candidate, Mapping)] if isinstance(tasks, list) else ():
+        keywords = {
+            **inherited,
+            **{key: str(setting) for key, setting in task.items() if str(key).startswith(_KEYWORDS)},
+        }
         for key, value in task.items():
             action = str(key).rpartition(".")[2]
             if action == "set_fact":

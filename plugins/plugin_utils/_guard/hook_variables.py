@@ -57,7 +57,9 @@ def note_changes(task_vars: Mapping[str, Any]) -> None:
     for host in task_vars["ansible_play_batch"]:
         saved = _saved(host)
         if saved and "changed" not in saved:
-            changed = [name for name, it in _digests(task_vars, host).items() if saved["digests"].get(name) != it]
+            changed = [
+                name for name, digest in _digests(task_vars, host).items() if saved["digests"].get(name) != digest
+            ]
             _file_of(host).write_text(json.dumps({**saved, "changed": changed}), "utf-8")
 
 
@@ -90,23 +92,27 @@ def set_for_some(task_vars: Mapping[str, Any], leader: str, targets: Targets) ->
 def _kept_names(task_vars: Mapping[str, Any], leader: str, targets: Targets) -> dict[str, set[str]]:
     """Map the other hosts to the variables that hooks have changed on ``leader``, but that they must not get."""
     saved = {host: _saved(host) for host in _receivers(task_vars, leader)}
-    of_others = {name for it in saved.values() for name in it.get("changed", ())}
+    of_others = {name for of_host in saved.values() for name in of_host.get("changed", ())}
     values, of_leader = task_vars["hostvars"].raw_get(leader), _changed_names(leader)
     delegated = delegated_facts(targets, leader)
     # Where the files show a fact for all with exceptions, an unchanged value is just old, unless they name its host.
     # But a loop over the hosts usually sets some boolean to what it was.
-    for_all = {name for name, it in targets.items() if it & {NOT_DELEGATED, *saved}}
+    for_all = {name for name, hosts in targets.items() if hosts & {NOT_DELEGATED, *saved}}
     for_all -= {name for name in for_all if IN_A_LOOP in targets[name] and isinstance(values.get(name), bool)}
     # A fact like is_master that was delegated to the leader says nothing of a host that has no value.
     flags = {name for name in delegated if values.get(name) is True}
     return {
         host: {
-            *it.get("changed", ()),
-            *(name for name in of_others & {*it.get("ambiguous", ())} if name not in for_all or host in targets[name]),
-            *delegated.intersection(it.get("defined", ())),
+            *of_host.get("changed", ()),
+            *(
+                name
+                for name in of_others & {*of_host.get("ambiguous", ())}
+                if name not in for_all or host in targets[name]
+            ),
+            *delegated.intersection(of_host.get("defined", ())),
             *flags,
         }.intersection(of_leader)
-        for host, it in saved.items()
+        for host, of_host in saved.items()
     }
 
 
@@ -123,7 +129,7 @@ def _changed_names(host: str) -> list[str]:
 
 def _ambiguous_names(task_vars: Mapping[str, Any], host: str) -> list[str]:
     """List the facts of a host that a hook could set again unnoticed, because Python shares one object for the value."""
-    return [str(name) for name, it in Inventory(task_vars).set_by_tasks(host).items() if _is_shared(it)]
+    return [str(name) for name, value in Inventory(task_vars).set_by_tasks(host).items() if _is_shared(value)]
 
 
 def _is_shared(value: Any) -> bool:

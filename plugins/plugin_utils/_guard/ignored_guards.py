@@ -39,15 +39,15 @@ def would_be_broken(
     servers = locate([entry.host for entry in entries])
     if short == "expected_master":
         ports = {entry.port for entry in entries}
-        is_master = any(it["role"] == "master" and ports & {None, it["port"]} for it in servers)
+        is_master = any(server["role"] == "master" and ports & {None, server["port"]} for server in servers)
         return "" if is_master else "no master was found at that address"
-    replicas = [it for it in servers if it["role"] == "replica"]
+    replicas = [server for server in servers if server["role"] == "replica"]
     if replicas and options.get("target"):
         targets = locate([entry.host for entry in entries_in(options["target"])])
-        replicas = [it for it in replicas if it in targets]
+        replicas = [replica for replica in replicas if replica in targets]
     if replicas and options.get("hosts"):
         left = locate(options["hosts"])
-        replicas = [it for it in replicas if it not in left]
+        replicas = [replica for replica in replicas if replica not in left]
     return f"a master could be moved to {replicas[0]['host']}" if replicas else ""
 
 

@@ -125,8 +125,10 @@ class Inventory:
         wanted = (named & everyone).union(*of_groups.values())
         found = {name: self.addresses(name, templar, on_error) for name in sorted(wanted) if not is_address(name)}
         found = {name: addresses for name, addresses in found.items() if addresses}
-        announced = {name: them for name in found if (them := self.addresses(name, templar, sources=(ADDRESS,)))}
-        logins = {name: [it for it in found[name] if it not in announced[name]] for name in announced}
+        announced = {
+            name: addresses for name in found if (addresses := self.addresses(name, templar, sources=(ADDRESS,)))
+        }
+        logins = {name: [address for address in found[name] if address not in announced[name]] for name in announced}
         return InventoryNames(found, of_groups, announced, self._port_forwards(logins, templar))
 
     def _port_forwards(self, logins: Mapping[str, list[str]], templar: Any) -> dict[str, list[str]]:
@@ -135,7 +137,9 @@ class Inventory:
         port_of = functools.cache(lambda host: ssh_port(self._evaluator(host, templar)))
         found = {}
         for host, login in logins.items():
-            others = (it for it in self._groups["all"] if it != host and addresses_of(it).intersection(login))
+            others = (
+                other for other in self._groups["all"] if other != host and addresses_of(other).intersection(login)
+            )
             with contextlib.suppress(AnsibleError):
                 if login and is_port_forward(port_of(host), map(port_of, others)):
                     found[host] = login

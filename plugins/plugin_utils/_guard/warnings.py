@@ -52,14 +52,14 @@ def warnings_of(resolver: Resolver, role: str, connects: bool) -> tuple[str, ...
         role: The role; empty if there is none.
         connects: Whether the options of the connection are used.
     """
-    rules = {f"{role}_{option}": (option, it) for option, it in catalog.own_specs(role).items()} if role else {}
+    rules = {f"{role}_{option}": (option, spec) for option, spec in catalog.own_specs(role).items()} if role else {}
     if connects:
-        rules |= {f"redis_ha_{option}": (option, it) for option, it in CONNECTION.items()}
+        rules |= {f"redis_ha_{option}": (option, spec) for option, spec in CONNECTION.items()}
     guards = [variable for variable, (option, _rules) in rules.items() if option in GUARDS]
-    rules |= {f"redis_ha_{option}": (option, it) for option, it in rules.values() if option == "master_name"}
+    rules |= {f"redis_ha_{option}": (option, spec) for option, spec in rules.values() if option == "master_name"}
     if role and "report" in catalog.ROLES[role].runs:
-        rules |= {f"report_{option}": (option, it) for option, it in catalog.own_specs("report").items()}
-    texts = [variable for variable, (option, it) in rules.items() if _is_text(option, it)]
+        rules |= {f"report_{option}": (option, spec) for option, spec in catalog.own_specs("report").items()}
+    texts = [variable for variable, (option, spec) in rules.items() if _is_text(option, spec)]
     return (
         *(text for variable in guards for text in _empty_template_warnings(resolver, variable)),
         *(text for variable in texts for text in _non_string_warnings(resolver, variable)),
