@@ -80,15 +80,15 @@ class ActionModule(WindowAction):
         pages, files, no_report = self._write_report(verdict, result, given)
         # A play that has not asked for a report does not fail for the lack of one.
         is_wanted = self._has_one_master or given["directory"] != own_specs("report")["directory"]["default"]
-        problems = [no_report * is_wanted, self._write_history(verdict, found, files), self._write_final_state()]
+        report_failure = no_report if is_wanted else ""
+        report_note = "" if is_wanted else no_report
+        problems = [report_failure, self._write_history(verdict, found, files), self._write_final_state()]
         if self.author.role == "rolling":
             rolling_lock.release()
         headline = pages.get("headline", "")
         lines = [
             *self._summary_lines(verdict, result, headline),
-            *self._footer_lines(
-                verdict, no_report * (not is_wanted), self._report_places(files, str(given["directory"]))
-            ),
+            *self._footer_lines(verdict, report_note, self._report_places(files, str(given["directory"]))),
         ]
         if self._task.args.get("show", True):
             self.terminal.show_lines(lines)

@@ -39,7 +39,8 @@ def running_containers(machine: Machine) -> List[Inspected]:
     is_one_engine = "podman" in machine.run("docker", "--version").out.lower()
     for engine in ("podman",) if is_one_engine else ("podman", "docker"):
         ids = machine.ask(engine, "ps", "-q", timeout_s=ENGINE_TIMEOUT_S).split()
-        found += (inspect(machine, engine, *ids) or []) if ids else []
+        if ids:
+            found += inspect(machine, engine, *ids) or []
     return found
 
 

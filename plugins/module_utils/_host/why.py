@@ -31,12 +31,20 @@ def _seen(machine: Machine, units: Units, server: Mapping[str, Any], since_s: in
     unit, container = server["unit"], server["container"]
     found = inspect(machine, *container.split("/", 1)) if container else []
     pids = ["self", *(str(inspected["State"]["Pid"]) for inspected in found or ())]
-    seen = _unit_standing(units[unit]) if unit else _container_standing(found) if container else {}
+    seen: Dict[str, Any] = {}
+    if unit:
+        seen = _unit_standing(units[unit])
+    elif container:
+        seen = _container_standing(found)
     seen["listens"] = any(port == server["port"] for pid in pids for port, _inode in listening(machine, pid))
     seen["address"] = addresses(found[0]) if found else []
     if container and not seen["listens"]:
         seen["ended_starts"] = ended_starts(machine, container, since_s)
-    places = mounts(machine, found[0]) if found else server["mounts"] if container else None
+    places = None
+    if found:
+        places = mounts(machine, found[0])
+    elif container:
+        places = server["mounts"]
     files = read_files(machine, source_of(server["file"], places), lambda path: source_of(path, places))
     if last_value(files.lines, "requirepass") and any(machine.may(path, os.R_OK) for path in files.acl_paths):
         seen["loses_password"] = not re.search("^user default .*[>#]", machine.read(files.acl_paths[0]), re.M)

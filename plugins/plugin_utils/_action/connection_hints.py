@@ -134,7 +134,9 @@ def _how_to_name_sentinels(context: ModuleContext) -> str:
     if "redis_ha_playbook" not in context.variables or not context.reads_variables:
         return f"Set {context.name_of('sentinels')} to the address of a Sentinel, as HOST:26379."
     how = "in the survey" if context.is_awx_job else "with -e sentinels=HOST:26379"
-    return f"Name a Sentinel {how}{', or set redis_ha_sentinels in group_vars/all' * context.has_inventory}."
+    if context.has_inventory:
+        return f"Name a Sentinel {how}, or set redis_ha_sentinels in group_vars/all."
+    return f"Name a Sentinel {how}."
 
 
 def _login_hint(template: str, names: Mapping[str, str], context: ModuleContext) -> str:
@@ -149,7 +151,7 @@ def _login_hint(template: str, names: Mapping[str, str], context: ModuleContext)
     if option in context.given or is_exported:
         return f"{source} is empty: set it to the password."
     is_playbook = context.reads_variables and "redis_ha_playbook" in context.variables
-    where = " in group_vars/all, beside the inventory" * (is_playbook and context.has_inventory)
+    where = " in group_vars/all, beside the inventory" if is_playbook and context.has_inventory else ""
     first = f"Export {exported}, or set" if context.sees_environment else "Set"
     return _why_not_passed(option, context) or f"{first} {variable}{where}."
 

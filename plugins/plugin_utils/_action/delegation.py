@@ -318,11 +318,8 @@ def _why_delegate_unusable(result: Mapping[str, Any]) -> str:
 
 def _describe_unusable_delegates(faults: Mapping[str, Mapping[str, Any]]) -> str:
     lacks_library = any(result.get("error") == "library_missing" for result in faults.values())
-    return (
-        "; ".join(f"{host} {_why_delegate_unusable(result)}" for host, result in faults.items())
-        + "."
-        + f" {INSTALL}" * lacks_library
-    )
+    causes = "; ".join(f"{host} {_why_delegate_unusable(result)}" for host, result in faults.items())
+    return f"{causes}. {INSTALL}" if lacks_library else f"{causes}."
 
 
 def _no_delegate_result(faults: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:

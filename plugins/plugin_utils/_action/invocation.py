@@ -173,13 +173,14 @@ class InvocationReader:
         extra = {name.removeprefix("redis_ha_") for name in (*run.in_files, *run.inline, *run.withheld)}
         secrets = [name for name in SECRET_OPTIONS if self.connection.get(name) and name not in extra and run.playbooks]
         references = self._hostvars_templates_for_secrets(secrets)
+        deployment_limit = ""
+        if selection and selection.rivals:
+            deployment_limit = ",".join(selection.hosts)
+        elif is_limited:
+            deployment_limit = run.limit
         return replace(
             run,
-            deployment_limit=",".join(selection.hosts)
-            if selection and selection.rivals
-            else run.limit
-            if is_limited
-            else "",
+            deployment_limit=deployment_limit,
             inherited={
                 **dict(_non_secret_connection_options({**exported, **self.connection, **resolved}, overridden)),
                 **options,
@@ -266,7 +267,7 @@ class InvocationReader:
 
         A printed command can then use the template instead of the secret.
         """
-        hosts = ["localhost"] * borrows(self.variables) + [self._inventory_hostname]
+        hosts = ["localhost", self._inventory_hostname] if borrows(self.variables) else [self._inventory_hostname]
         return {
             name: Expression(f"{{{{ hostvars[{json.dumps(host, ensure_ascii=False)}].{variable} }}}}")
             for name in secrets

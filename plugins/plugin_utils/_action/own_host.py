@@ -316,7 +316,10 @@ class OwnHostAction(WindowAction):
 
 def failure_to_ask(look: Look) -> dict[str, Any]:
     """Return the result of a task that has failed because its host could not be asked; otherwise nothing."""
-    return {"unreachable" if look.fault == Fault.LOGIN else "failed": True, "msg": look.msg} if look.msg else {}
+    if not look.msg:
+        return {}
+    outcome = "unreachable" if look.fault == Fault.LOGIN else "failed"
+    return {outcome: True, "msg": look.msg}
 
 
 def _lost_sight(planned: Look, look: Look) -> dict[str, Any]:

@@ -80,7 +80,11 @@ class MoveFormatter:
         self, is_brief: bool = False, with_steps: bool = True, record: Callable[[str], None] | None = None
     ) -> None:
         self.step, self._record = "", record
-        self._hidden = USUAL if is_brief else frozenset(() if with_steps else (EntryKind.STEP_BEGINS,))
+        self._hidden: frozenset[str] = frozenset()
+        if is_brief:
+            self._hidden = USUAL
+        elif not with_steps:
+            self._hidden = frozenset({EntryKind.STEP_BEGINS})
         self._fenced_ms: float | None = None
 
     def line(self, entry: Mapping[str, Any]) -> str | None:
@@ -104,7 +108,12 @@ class MoveFormatter:
         if kind == EntryKind.WAITING:
             return f"still waiting: {detail}"
         said = ENTRY_KINDS[kind].format(subject=entry["subject"] or "a server")
-        text = detail if kind in _ENTRY_KINDS_PRINTED_VERBATIM else f"{said}: {detail}" if detail else said
+        if kind in _ENTRY_KINDS_PRINTED_VERBATIM:
+            text: str = detail
+        elif detail:
+            text = f"{said}: {detail}"
+        else:
+            text = said
         if kind in _ENTRY_KINDS_SHOWING_TIME_SINCE_FENCE and self._fenced_ms is not None:
             text += f", {entry['at_ms'] - self._fenced_ms:.1f} ms after writes were stopped"
         return text

@@ -71,7 +71,8 @@ class Sources:
             if action == "script":
                 names, pattern = [shlex.split(command)[0] for command in names], shlex.split(pattern)[0]
             inner = [os.path.join(folder, _FOLDERS[action]) for folder in folders]
-            inner += ["tasks"] if _FOLDERS[action] == "tasks" else []
+            if _FOLDERS[action] == "tasks":
+                inner.append("tasks")
             # A task may change a variable, so the pattern counts even if the names were found.
             found = [*_find(names, pattern, inner, folders), *_find([], pattern, inner, [])]
             for path in self._new(found, tasks):

@@ -156,7 +156,8 @@ def _is_first_window_of_workflow_job(resolver: Resolver) -> bool:
 def _plan_artifact_name(resolver: Resolver, role: str, options: Mapping[str, Any], host: str) -> str:
     is_fleet = bool(_inventory_hostname_if_fleet_run(resolver))
     subject = (host, resolver.find("redis_ha_sentinels").value, *map(options.get, BOUND_ROLES[role]))
-    return f"{PLAN_PREFIX}{'fleet_' * is_fleet}{role}_{_short_sha256(subject)}"
+    prefix = f"{PLAN_PREFIX}fleet_" if is_fleet else PLAN_PREFIX
+    return f"{prefix}{role}_{_short_sha256(subject)}"
 
 
 def _awx_launch_parameters_digest(resolver: Resolver, role: str, host: str) -> str:

@@ -297,6 +297,7 @@ def followed(playbook: str, fleet_role: str = "") -> frozenset[str] | None:
     if acting not in ("failover", "drill"):
         names -= SINGLE_REPORT_VARIABLES
     names |= {f"redis_ha_{name}" for name in COMMON_ROLE_OPTIONS if f"{acting}_{name}" in names}
-    names |= {"redis_ha_master_name"} if acting == "drain" else set()
+    if acting == "drain":
+        names |= {"redis_ha_master_name"}
     names |= {"redis_ha_playbook", ADDRESS, REQUIRED_VARIABLES, *(FLEET_PLAY_VARIABLES if playbook == "fleet" else ())}
     return frozenset(names | {short for name, short in short_names(playbook).items() if name in names})

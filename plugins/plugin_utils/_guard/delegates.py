@@ -52,7 +52,10 @@ def candidates(resolver: Resolver, role: str) -> list[str]:
     found: list[str] = []
     with contextlib.suppress(InputError):
         for name in () if isinstance(value, bool) else names(value):
-            found += [name] if name in groups.get("all", ()) else groups.get(name, [name])
+            if name in groups.get("all", ()):
+                found.append(name)
+            else:
+                found += groups.get(name, [name])
     if not found:
         raise OptionError(
             f"{variable}={shown(value)} names no host: write a host, a group that has hosts, or a list of them"

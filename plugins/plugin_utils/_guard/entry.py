@@ -109,7 +109,8 @@ class Entry:
             {"member": self._member(resolver, admitted, asked), **self._earlier_results()} if self.has_company else {}
         )
         # A host without a master name is assumed to share the other hosts' deployment, unless its servers differ.
-        member |= {"nameless": nameless} if nameless else {}
+        if nameless:
+            member |= {"nameless": nameless}
         if self.joined:
             remember(self._variables, play_of(self._task))
         return {**self._next_tasks(RUN_FILE), **member, "run_once": admitted.run_once, "is_once": is_once}
@@ -121,7 +122,9 @@ class Entry:
             return ""
         groups = Inventory(self._variables).owners(("redis_ha_master_name",)) if resolver.playbook else []
         limit = f" Or select a group that sets it, as with --limit {groups[0]}." if groups else ""
-        survey = 'answer the question "Name of the master" (master_name), or ' * ("awx_job_id" in self._variables)
+        survey = (
+            'answer the question "Name of the master" (master_name), or ' if "awx_job_id" in self._variables else ""
+        )
         return (
             f"No server was contacted: {survey}set redis_ha_master_name to the name of the master in Sentinel.{limit}"
         )

@@ -76,11 +76,10 @@ def ignored_short_names(resolver: Resolver, role: str) -> Iterator[tuple[str, st
     """
     variables = resolver.variables
     playbook = next((name for name, its_role in catalog.CHANGING.items() if its_role == role), "precheck")
-    # A pre-check exports expected_master to every later job of its workflow.
-    others = {
-        *listed(variables.value("redis_ha_other_variables")),
-        *["expected_master"] * ("redis_ha_precheck" in variables.extra),
-    }
+    others = set(listed(variables.value("redis_ha_other_variables")))
+    if "redis_ha_precheck" in variables.extra:
+        # A pre-check exports expected_master to every later job of its workflow.
+        others.add("expected_master")
     for variable, short in catalog.short_names(playbook).items():
         names = (variable, f"{role}_{short}")
         if short in variables.extra - others and not any(
@@ -144,7 +143,12 @@ def _non_string_warnings(resolver: Resolver, variable: str) -> Iterator[str]:
     given = ((name, resolver.variables.raw(name)) for name in resolver.names(variable))
     name, raw = next(((name, raw) for name, raw in given if not is_blank(raw)), ("", None))
     if isinstance(raw, (int, float, date)):
-        kind = "a boolean" if isinstance(raw, bool) else "a date" if isinstance(raw, date) else "a number"
+        if isinstance(raw, bool):
+            kind = "a boolean"
+        elif isinstance(raw, date):
+            kind = "a date"
+        else:
+            kind = "a number"
         yield (
             f"{name} should be text, but Ansible has read it as {kind}{'' if is_secret(name) else f', {raw}'}. "
             "If you wrote something else, quote it in YAML. If it comes from an AWX survey, set it in the inventory "
