@@ -182,6 +182,7 @@ from ..module_utils._client.logins import with_login_errors
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.second_master import demote
 from ..module_utils._client.snapshots import take_snapshots, watched_masters
+from ..module_utils._model.address import Address
 from ..module_utils._model.errors import LinkError, RefusedError, ServerError
 from ..module_utils._model.snapshot import Snapshot
 from ..module_utils._restart.holds import end_holds
@@ -249,30 +250,52 @@ def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
         if not isinstance(silent, LinkError) or silent.code not in PASSING:
             raise
         return seen({}, [no_sentinel(silent)])
-    snapshots = take_snapshots(pool, names, settings=False)
+    return _check_servers(module, pool, expected, take_snapshots(pool, names, settings=False))
+
+
+def _check_servers(
+    module: AnsibleModule, pool: ConnectionPool, expected: Mapping[str, Expected], snapshots: Mapping[str, Snapshot]
+) -> dict[str, Any]:
+    """Return the result of a poll that has taken these ``snapshots``."""
+    rewrite, watch = module.params["rewrite_config"], module.params["_watch"]
     rows, samples = [], {}
     for name, snapshot in snapshots.items():
         awaited = expected.get(name) or everything(snapshot)
         rows += missing(snapshot, awaited, module.params["max_lag_bytes"])
         samples.update(with_login_errors(pool, snapshot.master_address, attempts(snapshot, awaited.nodes)))
-    watched = end_watch(pool, snapshots, rewrite, not rows, **watch) if watch else {}
-    for snapshot in snapshots.values() if watch else ():
-        watched = {**lasting_disagreement(snapshot), **watched}
+    watched: dict[str, Any] = {}
+    if watch:
+        watched = end_watch(pool, snapshots, rewrite, not rows, **watch)
+        for snapshot in snapshots.values():
+            watched = {**lasting_disagreement(snapshot), **watched}
     strays = [
         (name, node, master)
         for name, servers in expected.items()
         for node, master in second_masters(snapshots[name], servers.nodes).items()
         if str(node) not in watched.get("returns", ())
     ]
-    demoted = [
-        Missing(name, str(node), f"came back as a master, and was made a replica of {master}", WAIT_REMEDY)
-        for name, node, master in (strays if module.params["demote"] and not module.check_mode else ())
-        if demote(pool.node(node), master, CHANGES_OF_ROLE, rewrite)
-    ]
+    may_demote = module.params["demote"] and not module.check_mode
+    demoted = _demote_strays(pool, strays, rewrite) if may_demote else []
     is_changed = watched.pop("changed", False) or bool(demoted)
     found = {"changed": is_changed, "second_masters": [str(node) for _name, node, _master in strays]}
     found |= run_ids(snapshots, rows)
-    return {**seen(snapshots, [*demoted, *rows]), **found, **watched, **({ATTEMPTS: samples} if samples else {})}
+    result = {**seen(snapshots, [*demoted, *rows]), **found, **watched}
+    if samples:
+        result[ATTEMPTS] = samples
+    return result
+
+
+def _demote_strays(pool: ConnectionPool, strays: list[tuple[str, Address, Address]], rewrite: bool) -> list[Missing]:
+    """Make each second master a replica, and return a row for each node that was demoted.
+
+    ``strays`` has the name of a master, the node that has come back as a second master, and the real master.
+    """
+    demoted = []
+    for name, node, master in strays:
+        if demote(pool.node(node), master, CHANGES_OF_ROLE, rewrite):
+            reason = f"came back as a master, and was made a replica of {master}"
+            demoted.append(Missing(name, str(node), reason, WAIT_REMEDY))
+    return demoted
 
 
 def _instead_of_waiting(params: Mapping[str, Any], pool: ConnectionPool) -> dict[str, Any]:

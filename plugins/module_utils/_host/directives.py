@@ -103,7 +103,7 @@ def values_of(lines: Iterable[Line], salt: str, has_all_channels: bool = False) 
 def _value(name: str, words: Sequence[str], salt: str) -> str:
     """Return a setting's value. It stays readable only in a form that no password has, even on a mistyped line."""
     if has_secret_name(name):
-        return "".join(words) and fingerprint(salt, " ".join(words))
+        return fingerprint(salt, " ".join(words)) if any(words) else ""
     value = " ".join(map(_number, words))
     if name in _MARKED and value.isdecimal():
         return str(int(value) % 10**9)
@@ -112,11 +112,26 @@ def _value(name: str, words: Sequence[str], salt: str) -> str:
     if name == "oom-score-adj" and value.lower() == "relative":
         return "yes"
     if name == "notify-keyspace-events" and re.fullmatch(r"[AKEg$lshzxetdmnaoc]*", value):
-        events = set("g$lshzxetd")
-        return "".join(sorted({*value, "A"} - events if "A" in value or events <= set(value) else set(value)))
-    if re.fullmatch(r"(?i)yes|no", value) or (_CHOICES.fullmatch(name) and re.fullmatch(r"[A-Za-z-]+\d?", value)):
+        return _keyspace_events(value)
+    if _is_choice(name, value):
         return value.lower()
-    return value if re.fullmatch(r"[\d .:%*-]*", value) else fingerprint(salt, value)
+    has_only_numbers = re.fullmatch(r"[\d .:%*-]*", value)
+    return value if has_only_numbers else fingerprint(salt, value)
+
+
+def _keyspace_events(value: str) -> str:
+    """Sort the letters of ``notify-keyspace-events``, and write A in place of the classes for which it stands."""
+    letters, classes_of_a = set(value), set("g$lshzxetd")
+    if "A" in letters or classes_of_a <= letters:
+        letters = (letters | {"A"}) - classes_of_a
+    return "".join(sorted(letters))
+
+
+def _is_choice(name: str, value: str) -> bool:
+    """Return whether a value is yes, no, or the word of a setting that has only a few words."""
+    if re.fullmatch(r"(?i)yes|no", value):
+        return True
+    return bool(_CHOICES.fullmatch(name) and re.fullmatch(r"[A-Za-z-]+\d?", value))
 
 
 def _number(word: str) -> str:

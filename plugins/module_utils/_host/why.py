@@ -30,6 +30,29 @@ def why(machine: Machine, age_s: int, servers: Sequence[Mapping[str, Any]]) -> L
 def _seen(machine: Machine, units: Units, server: Mapping[str, Any], since_s: int) -> Dict[str, Any]:
     unit, container = server["unit"], server["container"]
     found = inspect(machine, *container.split("/", 1)) if container else []
+    seen = _standing(machine, units, server, found, since_s)
+    places = _mounts_of(machine, server, found)
+    files = read_files(machine, source_of(server["file"], places), lambda path: source_of(path, places))
+    has_requirepass = last_value(files.lines, "requirepass")
+    if has_requirepass and any(machine.may(path, os.R_OK) for path in files.acl_paths):
+        users = machine.read(files.acl_paths[0])
+        seen["loses_password"] = not re.search("^user default .*[>#]", users, re.M)
+    known_unit = unit if "state" in seen else ""
+    known_container = container if found else ""
+    printed = _output(machine, known_unit, known_container, since_s)
+    written: Iterable[str] = ()
+    logfile = last_value(files.lines, "logfile")
+    if logfile:
+        log = os.path.join("/", last_value(files.lines, "dir"), logfile)
+        written = _log_file(machine, log, places, known_container, since_s)
+    return {**seen, "said": logs.to_show([*printed, *written])}
+
+
+def _standing(
+    machine: Machine, units: Units, server: Mapping[str, Any], found: Optional[List[Inspected]], since_s: int
+) -> Dict[str, Any]:
+    """Return how a server's unit or container stands, and whether the server listens. ``found`` has the container."""
+    unit, container = server["unit"], server["container"]
     pids = ["self", *(str(inspected["State"]["Pid"]) for inspected in found or ())]
     seen: Dict[str, Any] = {}
     if unit:
@@ -40,19 +63,16 @@ def _seen(machine: Machine, units: Units, server: Mapping[str, Any], since_s: in
     seen["address"] = addresses(found[0]) if found else []
     if container and not seen["listens"]:
         seen["ended_starts"] = ended_starts(machine, container, since_s)
-    places = None
+    return seen
+
+
+def _mounts_of(
+    machine: Machine, server: Mapping[str, Any], found: Optional[List[Inspected]]
+) -> Optional[Mapping[str, str]]:
+    """Return the mounts of a server's container; ``None`` if the server runs on the host itself."""
     if found:
-        places = mounts(machine, found[0])
-    elif container:
-        places = server["mounts"]
-    files = read_files(machine, source_of(server["file"], places), lambda path: source_of(path, places))
-    if last_value(files.lines, "requirepass") and any(machine.may(path, os.R_OK) for path in files.acl_paths):
-        seen["loses_password"] = not re.search("^user default .*[>#]", machine.read(files.acl_paths[0]), re.M)
-    printed = _output(machine, unit if "state" in seen else "", container if found else "", since_s)
-    log = last_value(files.lines, "logfile")
-    log = log and os.path.join("/", last_value(files.lines, "dir"), log)
-    written = _log_file(machine, log, places, container if found else "", since_s) if log else ()
-    return {**seen, "said": logs.to_show([*printed, *written])}
+        return mounts(machine, found[0])
+    return server["mounts"] if server["container"] else None
 
 
 def _output(machine: Machine, unit: str, container: str, since_s: int) -> Iterable[str]:

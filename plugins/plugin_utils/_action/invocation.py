@@ -157,45 +157,58 @@ class InvocationReader:
         # Without a limit, the command runs with the variables of localhost.
         changes_host = self._inventory_hostname != "localhost" and not is_limited
         overridden = set(self._host_vars("localhost")) if changes_host else set()
-        placement = {
-            name: _join_if_list(value)
-            for name in _DELEGATION_OPTIONS
-            if (value := self._evaluate_variable(f"{role}_{name}") or self._evaluate_variable(f"redis_ha_{name}"))
-            and (value != "localhost" or f"redis_ha_{name}" in overridden)
-        }
+        placement = self._placement(role, overridden)
         # Only a module on the controller has the controller's environment.
-        exported = _options_from_environment() if placement.get("delegate_to", "localhost") == "localhost" else {}
-        resolved = (
-            {"sentinels": self._sentinel_address_cache_file.read_text("utf-8")}
-            if self._sentinel_address_cache_file.exists()
-            else {}
-        )
-        extra = {name.removeprefix("redis_ha_") for name in (*run.in_files, *run.inline, *run.withheld)}
-        secrets = [name for name in SECRET_OPTIONS if self.connection.get(name) and name not in extra and run.playbooks]
+        is_on_controller = placement.get("delegate_to", "localhost") == "localhost"
+        exported = _options_from_environment() if is_on_controller else {}
+        resolved = self._resolved_sentinels()
+        secrets = self._secrets_beside_extra_variables(run)
         references = self._hostvars_templates_for_secrets(secrets)
         deployment_limit = ""
         if selection and selection.rivals:
             deployment_limit = ",".join(selection.hosts)
         elif is_limited:
             deployment_limit = run.limit
+        connection = dict(_non_secret_connection_options({**exported, **self.connection, **resolved}, overridden))
+        inherited = {**connection, **options, **placement}
+        if changes_host:
+            inherited |= {name: template for name, template in references.items() if not self._localhost_has(name)}
+        without_reference = [name for name in secrets if name not in references]
+        hook_variables = (name for name in catalog.role_variables() if name.endswith("_tasks"))
         return replace(
             run,
             deployment_limit=deployment_limit,
-            inherited={
-                **dict(_non_secret_connection_options({**exported, **self.connection, **resolved}, overridden)),
-                **options,
-                **placement,
-                **{
-                    name: template
-                    for name, template in references.items()
-                    if changes_host and not self._localhost_has(name)
-                },
-            },
-            withheld=(*run.withheld, *(name for name in secrets if name not in references)),
-            hooks=tuple(
-                name for name in catalog.role_variables() if name.endswith("_tasks") and self.variables.get(name)
-            ),
+            inherited=inherited,
+            withheld=(*run.withheld, *without_reference),
+            hooks=tuple(name for name in hook_variables if self.variables.get(name)),
         )
+
+    def _placement(self, role: str, overridden: Collection[str]) -> dict[str, Any]:
+        """Return the options that say where the role's modules run.
+
+        The value ``localhost`` is left out, unless the option's variable is in ``overridden``.
+        """
+        placement = {}
+        for name in _DELEGATION_OPTIONS:
+            value = self._evaluate_variable(f"{role}_{name}") or self._evaluate_variable(f"redis_ha_{name}")
+            if not value:
+                continue
+            if value != "localhost" or f"redis_ha_{name}" in overridden:
+                placement[name] = _join_if_list(value)
+        return placement
+
+    def _resolved_sentinels(self) -> dict[str, str]:
+        """Return the option ``sentinels`` as a module has resolved it; nothing if no module has."""
+        if not self._sentinel_address_cache_file.exists():
+            return {}
+        return {"sentinels": self._sentinel_address_cache_file.read_text("utf-8")}
+
+    def _secrets_beside_extra_variables(self, run: Invocation) -> list[str]:
+        """Return the secret options that a playbook has got from somewhere other than an extra variable."""
+        if not run.playbooks:
+            return []
+        extra = {name.removeprefix("redis_ha_") for name in (*run.in_files, *run.inline, *run.withheld)}
+        return [name for name in SECRET_OPTIONS if self.connection.get(name) and name not in extra]
 
     def of_module(self, host: str, becomes: bool) -> Invocation:
         """Describe how the user called a module on ``host``, ad hoc or in a task, for building commands to paste.
@@ -296,41 +309,53 @@ def _read_command_line(loader: Any, connection: Result, own: Collection[str]) ->
     that contain a password from ``connection``.
     """
     cli_args, is_shell = context.CLIARGS, RUNNER not in os.environ
-    files: list[str] = []
+    file_arguments, in_files, inline = _read_extra_variables(loader, cli_args, is_shell)
+    limit = cli_args.get("subset") or ""
+    passwords = [str(value) for name, value in connection.items() if name.endswith("_password") and value]
+
+    def is_printable(name: str) -> bool:
+        return _is_free_of_secrets(name, inline[name], passwords)
+
+    kept = {name: value for name, value in inline.items() if name in own and is_printable(name)}
+    withheld = [name for name in inline if name not in kept]
+    if is_shell:
+        withheld += [f"--{key.replace('_', '-')}" for key in _SSH_ARGUMENT_KEYS if cli_args.get(key)]
+    scope = tuple(_check_mode_and_tags_cli_arguments(cli_args))
+    if limit.startswith("@"):
+        limit = f"@{_absolute_if_path(limit[1:])}"
+    playbooks: tuple[str, ...] = ()
+    if is_shell and "module_name" not in cli_args:
+        playbooks = tuple(map(_absolute_if_path, cli_args.get("args") or ()))
+    return Invocation(
+        names_of=names_of,
+        scope=scope,
+        limit=limit,
+        playbooks=playbooks,
+        arguments=(*_inventory_and_login_arguments(cli_args), *file_arguments) if is_shell else (),
+        in_files=frozenset(in_files),
+        inline=kept,
+        withheld=tuple(withheld),
+        of_tasks=tuple(name for name in inline if not name.startswith("ansible_") and is_printable(name)),
+    )
+
+
+def _read_extra_variables(loader: Any, cli_args: Result, is_shell: bool) -> tuple[list[str], set[str], dict[str, Any]]:
+    """Return the ``-e`` arguments that name files, the names of the variables in those files, and the other variables."""
+    file_arguments: list[str] = []
     in_files: set[str] = set()
     inline: dict[str, Any] = {}
     for text in filter(None, cli_args.get("extra_vars") or ()):
         variables = with_names(_parse_extra_vars(loader, text))
-        if text.startswith("@") and is_shell and os.path.isfile(os.path.expanduser(text[1:])):
-            files += ["-e", f"@{_absolute_if_path(text[1:])}"]
+        if not is_shell:
+            inline.update(_awx_survey_answers(variables))
+        elif text.startswith("@") and os.path.isfile(os.path.expanduser(text[1:])):
+            file_arguments += ["-e", f"@{_absolute_if_path(text[1:])}"]
             in_files |= variables.keys()
             inline = {name: value for name, value in inline.items() if name not in variables}
         else:
-            inline.update(variables if is_shell else _awx_survey_answers(variables))
+            inline.update(variables)
     inline.pop(REQUIRED_VARIABLES, None)
-    limit = cli_args.get("subset") or ""
-    passwords = [str(value) for name, value in connection.items() if name.endswith("_password") and value]
-    kept = {
-        name: value for name, value in inline.items() if name in own and _is_free_of_secrets(name, value, passwords)
-    }
-    free_text = [f"--{key.replace('_', '-')}" for key in _SSH_ARGUMENT_KEYS if cli_args.get(key) and is_shell]
-    return Invocation(
-        names_of=names_of,
-        scope=tuple(_check_mode_and_tags_cli_arguments(cli_args)),
-        limit=f"@{_absolute_if_path(limit[1:])}" if limit.startswith("@") else limit,
-        playbooks=tuple(map(_absolute_if_path, cli_args.get("args") or ()))
-        if is_shell and "module_name" not in cli_args
-        else (),
-        arguments=(*_inventory_and_login_arguments(cli_args), *files) if is_shell else (),
-        in_files=frozenset(in_files),
-        inline=kept,
-        withheld=(*(name for name in inline if name not in kept), *free_text),
-        of_tasks=tuple(
-            name
-            for name, value in inline.items()
-            if not name.startswith("ansible_") and _is_free_of_secrets(name, value, passwords)
-        ),
-    )
+    return file_arguments, in_files, inline
 
 
 def _is_free_of_secrets(name: str, value: Any, passwords: Iterable[str]) -> bool:

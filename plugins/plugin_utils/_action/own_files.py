@@ -28,7 +28,7 @@ from .._guard.inventory import CONTROLLER, Inventory
 from .._records.health import MasterView, NodeRow
 from .._records.parser import parse
 from .._roles.differences import only_in_memory
-from .._roles.pending_edits import Answer, NodeFile
+from .._roles.pending_edits import Answer, Comparison, NodeFile
 from .._roles.rolling.edits import find_mounts
 from .._roles.rolling.groups import read_groups
 from .._roles.rolling.inventory import hosts_found_indirectly
@@ -182,40 +182,43 @@ class OwnFiles:
     def _put_back(self, kept: Mapping[NodeFile, Answer], running: Result) -> None:
         """Leave the rewrite of each file that had no pending edit, restore the others, and name what stays unsaved."""
         self._hosts.timeouts = _PATIENCE_AFTERWARDS
-        found = {kept_file.address: answer.comparison(kept_file) for kept_file, answer in kept.items()}
-        old = [kept_file for kept_file, answer in kept.items() if kept_file.path in answer.files.unedited]
+        comparisons = {file.address: answer.comparison(file) for file, answer in kept.items()}
+        old = [file for file, answer in kept.items() if file.path in answer.files.unedited]
+
+        def is_unedited(file: NodeFile) -> bool:
+            return file in old or comparisons[file.address].is_unedited
+
+        def is_compared(file: NodeFile) -> bool:
+            return not comparisons[file.address].fault
+
         # The rewrite shows what the node does not: which of its values are not the defaults.
-        doubted = (
-            kept_file
-            for kept_file in kept
-            if not (kept_file in old or found[kept_file.address].is_unedited or found[kept_file.address].fault)
-        )
-        found |= self._hosts.compare(doubted, running, True, of_copy=True)
-        unedited = [kept_file for kept_file in kept if kept_file in old or found[kept_file.address].is_unedited]
-        answers = self._hosts.run_script(
-            {kept_file: "put_back_mode" if kept_file in unedited else "put_back" for kept_file in kept}
-        )
+        doubted = (file for file in kept if not is_unedited(file) and is_compared(file))
+        comparisons.update(self._hosts.compare(doubted, running, True, of_copy=True))
+        unedited = list(filter(is_unedited, kept))
+        answers = self._hosts.run_script({file: "put_back_mode" if file in unedited else "put_back" for file in kept})
         lost = {answer.item.host for answer in answers if answer.rc is None}
         # The note must follow the rewrite, which has saved what was unsaved.
-        rewritten = [
-            kept_file for kept_file in unedited if not (kept_file.host in lost or found[kept_file.address].fault)
-        ]
-        found |= self._hosts.compare(rewritten, running, True)
-        self._warnings += [
-            (answer.item.host, answer.failure) for answer in answers if answer.failure and answer.item.host not in lost
-        ]
+        rewritten = [file for file in unedited if file.host not in lost and is_compared(file)]
+        comparisons.update(self._hosts.compare(rewritten, running, True))
+        for answer in answers:
+            if answer.failure and answer.item.host not in lost:
+                self._warnings.append((answer.item.host, answer.failure))
         failures = {answer.item.host: answer.failure for answer in answers}
         for file in kept:
             if file.host in lost:
-                self._warnings.append(
-                    (file.host, f"the next run will restore the pending edits of {file.path}: {failures[file.host]}")
-                )
-                continue
-            if not failures[file.host]:
-                _forget(file)
-            if not (file in unedited and found[file.address].fault):
-                self._warnings += [(file.host, warning) for warning in only_in_memory(file.path, found[file.address])]
+                warning = f"the next run will restore the pending edits of {file.path}: {failures[file.host]}"
+                self._warnings.append((file.host, warning))
+            else:
+                self._finish(file, failures[file.host], file in unedited, comparisons[file.address])
         self._warn()
+
+    def _finish(self, file: NodeFile, failure: str, is_unedited: bool, comparison: Comparison) -> None:
+        """Forget the copy of a file unless its host has reported a ``failure``, and name what stays unsaved."""
+        if not failure:
+            _forget(file)
+        if is_unedited and comparison.fault:
+            return
+        self._warnings += [(file.host, warning) for warning in only_in_memory(file.path, comparison)]
 
     def _warn(self) -> None:
         for text, hosts in grouped(self._warnings).items():

@@ -11,7 +11,6 @@ from __future__ import annotations
 import functools
 import re
 from collections.abc import Mapping, Sequence
-from operator import itemgetter
 from typing import Any
 
 from .._records.parser import parse
@@ -67,37 +66,59 @@ class UpgradeAction(OwnHostAction):
 
     def _upgrade(self, look: Look, is_trial: bool = False) -> dict[str, Any]:
         """Refresh the lists, and install the packages. A trial only asks the package manager whether it would."""
-        if is_trial and (facts := self._detect_package_manager()).get("failed"):
-            return facts
-        if (refreshed := self._refresh_lists()).get("failed"):
+        if is_trial:
+            facts = self._detect_package_manager()
+            if facts.get("failed"):
+                return facts
+        refreshed = self._refresh_lists()
+        if refreshed.get("failed"):
             return {**refreshed, "msg": refreshed.get("stderr") or refreshed.get("msg")}
-        skipped_repositories = refreshed.get("skipped_repositories")
+        return self._install_packages(look, refreshed.get("skipped_repositories"), is_trial)
+
+    def _install_packages(self, look: Look, skipped_repositories: str | None, is_trial: bool) -> dict[str, Any]:
+        """Install the servers' packages, and then the others. Stop at the first failure."""
         doubt = f"dnf could not read these repositories, which may have a newer version: {skipped_repositories}."
         doubts = [doubt] if skipped_repositories else []
         own, others = packages.installs(look)
         is_changed = is_unsure = False
         # The servers' packages would restart their services, and wait for ever for a node that cannot stop.
-        # SYSTEMD_OFFLINE makes systemctl ignore them. Unlike a policy-rc.d, it leaves nothing behind if the run is killed.
-        # They come first, so that a restart by another package, or by needrestart, is the only one that is needed.
-        for names, environment in filter(itemgetter(0), ((own, {"SYSTEMD_OFFLINE": "1"}), (others, {}))):
-            result = self.run_action(
-                "ansible.legacy.package", {"name": names, "state": "latest"}, environment, is_trial
-            )
+        # SYSTEMD_OFFLINE makes systemctl ignore those restarts. Unlike a policy-rc.d, the variable leaves nothing behind
+        # if the run is killed. The servers' packages come first, so that a restart by another package, or by needrestart,
+        # is the only one that is needed.
+        batches = [(own, {"SYSTEMD_OFFLINE": "1"}), (others, {})]
+        for names, environment in batches:
+            if not names:
+                continue
+            result = self._install_batch(look, names, environment, is_trial)
             if result.get("failed"):
-                return {**result, "msg": self._cause(result)}
-            if result.get("changed") and not is_trial and look.facts.systemd and (cause := self._reload()):
-                return {"failed": True, "changed": True, "msg": cause}
-            is_changed = is_changed or bool(result.get("changed"))
+                return result
+            is_changed |= bool(result.get("changed"))
             # A module that has no check mode is skipped.
-            is_unsure = is_unsure or bool(result.get("skipped"))
-            # Any of them may have the fix: a distribution offers it in another repository than the installed version.
+            is_unsure |= bool(result.get("skipped"))
+            # Any skipped repository may have the fix: a distribution offers a fix in another repository than the
+            # installed version.
             if skipped_repositories and not is_changed:
                 return {"failed": True, "msg": f"no update was found, and {doubt} Repair or disable them."}
             passed_over = self._passed_over(names)
-            if passed_over and names is own and not is_changed:
+            are_servers_unchanged = names is own and not is_changed
+            if passed_over and are_servers_unchanged:
                 return {"failed": True, "msg": passed_over[0]}
             doubts += passed_over
         return {"changed": is_changed, "is_unsure": is_unsure, "doubts": list(dict.fromkeys(doubts))}
+
+    def _install_batch(
+        self, look: Look, names: Sequence[str], environment: dict[str, str], is_trial: bool
+    ) -> dict[str, Any]:
+        """Install the latest version of these packages. If that has changed the host, let systemd read its units again."""
+        result = self.run_action("ansible.legacy.package", {"name": names, "state": "latest"}, environment, is_trial)
+        if result.get("failed"):
+            return {**result, "msg": self._cause(result)}
+        has_installed = result.get("changed") and not is_trial
+        if has_installed and look.facts.systemd:
+            cause = self._reload()
+            if cause:
+                return {"failed": True, "changed": True, "msg": cause}
+        return result
 
     @property
     def _manager(self) -> str:

@@ -38,6 +38,7 @@ from .._roles.commands import Invocation, failback, failback_answers, resume, st
 from .._roles.history import Author, record, stop_keys
 from .._roles.window import (
     OPTIONAL_KEYS,
+    Verdict,
     Window,
     as_unknown,
     is_lossless,
@@ -65,6 +66,13 @@ _UNFINISHED = {
     "drill": "The old master may still be stopped. If so, start it as a replica once Sentinel reports another master.",
 }
 """What to do if the run has no result for a master, by the role or else by the label of the next command."""
+
+
+def _has_changed(window: Window, verdict: Verdict, is_unsure: bool) -> bool | None:
+    """Return whether a run that was cut short has changed anything; ``None`` if that is not known."""
+    if window.visits or window.in_hand or any(move.changed for move in verdict.own):
+        return True
+    return None if is_unsure else False
 
 
 class WindowAction(ActionBase):
@@ -252,13 +260,11 @@ class WindowAction(ActionBase):
         known = [move for move in noted if move.outcome != BEGUN]
         window = read_window({**description, "failure": "The run was cut short."})
         is_vague = role not in _ONLY_MOVE_MASTERS
-        so_far = "The run may have changed some servers." if is_vague else "This run has moved no master."
-        so_far = f"{self.options['old']} is not replaced yet." if role == "replace_host" else so_far
         window = replace(
             window,
             moves=(*known, *map(as_unknown, begun)),
             is_open_ended=bool(begun),
-            summary=so_far if is_vague or not (noted or state) else "",
+            summary=self._done_so_far(is_vague, has_record=bool(noted or state)),
         )
         verdict = judge(window)
         promoted = filter(None, (completed(move, move.new_master) for move in begun))
@@ -270,22 +276,35 @@ class WindowAction(ActionBase):
             ("outcome", " at ".join(filter(None, ["stopped", ", ".join(window.in_hand)]))),
             ("failback", self.failback_line(moves, role == "failover", back)),
             (label, command or _IN_AWX[label]),
-            ("note", begun and _UNFINISHED.get(role, _UNFINISHED[label])),
-            ("note", (back or command) and self.withheld_note(label == "resume")),
         ]
+        if begun:
+            facts.append(("note", _UNFINISHED.get(role, _UNFINISHED[label])))
+        if back or command:
+            facts.append(("note", self.withheld_note(label == "resume")))
         lines = [*verdict_lines(verdict), *(labelled(name, str(text)) for name, text in facts if text)]
         self.terminal.show_at_exit(self.summary_key, lines)
-        if self.history:
-            has_changed = bool(window.visits or window.in_hand) or any(move.changed for move in verdict.own)
-            keys = {
-                **stop_keys(window.in_hand, "cut_short", _CUT_SHORT, command if label == "resume" else ""),
-                "changed": has_changed or (None if begun or is_vague else False),
-                "lossless": is_lossless(verdict),
-            }
-            # The next run finds out how the other switchovers have ended. Their ids keep these from being added again.
-            entries: Entries = [(move, self.author, {}) for move in (*known, Move("", "stopped"))]
-            records = self._records(entries, {**self.run_keys(window, state), **keys}, now="")
-            last_words.leave_records(self.summary_key, history_file.full_path(self.history), records)
+        if not self.history:
+            return
+        resume_command = command if label == "resume" else ""
+        changed = _has_changed(window, verdict, is_unsure=bool(begun) or is_vague)
+        keys = {
+            **stop_keys(window.in_hand, "cut_short", _CUT_SHORT, resume_command),
+            "changed": changed,
+            "lossless": is_lossless(verdict),
+        }
+        # The next run finds out how the begun switchovers have ended. The ids of the known ones keep that run from adding
+        # them again.
+        entries: Entries = [(move, self.author, {}) for move in (*known, Move("", "stopped"))]
+        records = self._records(entries, {**self.run_keys(window, state), **keys}, now="")
+        last_words.leave_records(self.summary_key, history_file.full_path(self.history), records)
+
+    def _done_so_far(self, is_vague: bool, has_record: bool) -> str:
+        """Say what a run that was cut short has done; empty if its noted switchovers or its state tell that."""
+        if self.author.role == "replace_host":
+            return f"{self.options['old']} is not replaced yet."
+        if is_vague:
+            return "The run may have changed some servers."
+        return "" if has_record else "This run has moved no master."
 
     def _next_command(self, noted: Sequence[Move]) -> tuple[str, str]:
         """Return the label and the command to run after a run that was cut short. In AWX there is no command."""
