@@ -19,7 +19,7 @@ _OF_THE_UNIT = ("daemonize", "supervised")
 
 
 class Difference(NamedTuple):
-    """A setting that a restart would change from ``runs`` to ``saved``. These are empty if they may not be shown."""
+    """A setting that a restart would change from ``runs`` to ``saved``. Both are empty if they may not be shown."""
 
     name: str
     kind: str
@@ -94,7 +94,7 @@ def agreement(name: str, saved: Values, running: Values) -> Agreement:
     if name.startswith(USER) and has_told_users:
         value, runs = value or "", runs or ""
     if name.startswith(RULES) and has_told_users and None in (value, runs):
-        # The user's login tells that difference.
+        # One side lacks the user. The user's login tells that difference, so the rules need not.
         return Agreement.SAME
     if value is None and runs == "":
         # A rewrite leaves out an empty value, because it is the default.
@@ -255,7 +255,7 @@ def _wording(name: str, now: State, seen: Agreement, node: Node) -> str:
     """Return a hash of a setting's line together with its running value."""
     runs = node.values.get(name, "")
     if HASH in runs and seen is Agreement.NOT_KNOWN:
-        # Its hash has the salt of this run, so no later run would find it again.
+        # The running value is a hash with the salt of this run, so no later run would find the wording again.
         runs = ""
     return fingerprint(now.salt, repr((name, (now.of(name) or {}).get(name), runs)))
 

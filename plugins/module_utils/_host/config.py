@@ -17,7 +17,7 @@ _MAX_DEPTH = 8
 
 
 class Place(NamedTuple):
-    """Where a directive stands, and its line as it is typed. That may have a password."""
+    """Where a directive stands, and its line as it is typed. The typed line may have a password."""
 
     path: str
     number: int
@@ -27,8 +27,11 @@ class Place(NamedTuple):
 class Files(NamedTuple):
     """The ``lines`` of a server's files, in the order in which it reads them.
 
-    ``places`` has the place of each, and ``included`` those from included files once more. ``paths`` has the files,
-    and ``acl_paths`` that of the users.
+    Attributes:
+        places: The place of each line.
+        included: The lines that come from included files. They are in ``lines`` too.
+        paths: The main file, the included files, and the folder of each included pattern.
+        acl_paths: The aclfile, if the server has one.
     """
 
     lines: List[Line]
@@ -58,7 +61,7 @@ def read_files(machine: Machine, file: str, locate: Callable[[str], str], folder
     Args:
         machine: The host.
         file: The main file, as the host has it.
-        locate: Returns where the host has a path of the server; empty if it has not.
+        locate: Returns where the host has a path of the server; empty if the host lacks that path.
         folder: The server's working folder, unless a line sets another.
     """
     found = Files([], [], [], [], [])
@@ -106,7 +109,7 @@ def _matches(machine: Machine, path: str, found: Files) -> List[str]:
 def _read_users(machine: Machine, path: str, found: Files) -> None:
     found.acl_paths.append(path)
     for number, typed in enumerate(machine.read(path).splitlines(), 1):
-        # That file has no quotes.
+        # An aclfile has no quotes.
         words = typed.split()
         if words[:1] == ["user"]:
             found.add(("user", words[1:]), Place(path, number, typed))

@@ -62,7 +62,7 @@ def aliases(container: Inspected) -> List[str]:
 
 
 def mounts(machine: Machine, container: Inspected) -> Dict[str, str]:
-    """Return the source of each mount by its path in the container. That of a tmpfs is empty."""
+    """Return the source of each mount by its path in the container. The source of a tmpfs is empty."""
     found = {mount["Destination"]: mount.get("Source") or "" for mount in container.get("Mounts") or ()}
     return {place: source and machine.real_path(source) for place, source in found.items()}
 
@@ -80,7 +80,10 @@ def addresses(container: Inspected) -> List[str]:
 
 
 def ended_starts(machine: Machine, container: str, since_s: int) -> int:
-    """Return how often a container has started since then, and has ended again. Its restart count is older than that."""
+    """Return how often a container has started and ended again since ``since_s``.
+
+    The engine's restart count does not tell, because that count includes earlier starts.
+    """
     engine, _slash, name = container.partition("/")
     until = "--stream=false" if engine == "podman" else f"--until={machine.now_s():.3f}"
     options = (f"--since={since_s}", until, f"--filter=container={name}", "--format={{json .}}")
@@ -96,7 +99,7 @@ def ended_starts(machine: Machine, container: str, since_s: int) -> int:
 def describe(machine: Machine, processes: Processes, container: Inspected) -> Dict[str, Any]:
     """Return the fields of the controller's ``Container``, apart from those about units."""
     host_config, labels = container["HostConfig"], container["Config"].get("Labels") or {}
-    # That leaves out health checks, which do not descend from the first process.
+    # Health checks are left out, because they do not descend from the first process.
     inside = processes.below(str(container["State"]["Pid"]))
     servers = [process for process in inside if process.pid in processes.servers]
     return {

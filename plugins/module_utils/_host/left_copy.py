@@ -43,10 +43,10 @@ def judge(copied: Values, saved: Values, node: Node, may_be_rewrite: bool, then:
 
     Args:
         copied: The values in the copy.
-        saved: Those in the file.
+        saved: The values in the file.
         node: What the node runs.
         may_be_rewrite: Whether the file has the comments of the copy.
-        then: The ``circumstances`` of the copy. They are not known for one that an earlier release has made.
+        then: The ``circumstances`` of the copy. They are empty if an earlier release has made the copy.
         salt: The salt with which they were noted.
     """
     now = circumstances(copied, node, salt)

@@ -175,8 +175,8 @@ class _Survey:
         policy = (container["HostConfig"].get("RestartPolicy") or {}).get("Name")
         found["starts_at_boot"] = policy in ("always", "unless-stopped")
         if found["starts_at_boot"] and container["container"].startswith("podman/"):
-            # Podman has no daemon. It leaves that to a unit, which is not enabled by default.
-            # Before Podman 5.8, its command starts only the policy always.
+            # Podman has no daemon. The unit podman-restart starts containers at boot, and is not enabled by default.
+            # Before Podman 5.8, that unit starts only the containers with the policy "always".
             command = self.units["podman-restart"].get("ExecStart", "")
             is_covered = policy == "always" or "should-start-on-boot" in command or "unless-stopped" in command
             found["starts_at_boot"] = is_covered and self.units.starts_at_boot("podman-restart")

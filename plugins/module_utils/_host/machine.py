@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The files and commands of the host on which the module ask_host runs. No other file of this package has I/O.
+"""The files and commands of the host on which the module ask_host runs. Only dumps.py has I/O of its own.
 
 The package must run on Python 3.6, which RHEL 8 has. This module is private to the collection redis_ha.sentinel.
 """
@@ -78,7 +78,7 @@ class Machine:
             self.unanswered.append(f"{command} has failed ({without_secrets(cause) or answer.status})")
 
     def last_lines(self, *words: str) -> List[str]:
-        """Return the end of a log that a command prints. It is cut on the way, because it may not fit into memory."""
+        """Return the end of a log that a command prints. A pipeline cuts the log, which may not fit into memory."""
         pipeline = f'"$@" 2>&1 | tail -n {LOG_LINES} | cut -b -1000'
         out = self.run("sh", "-c", pipeline, "sh", *words, timeout_s=ENGINE_TIMEOUT_S).out
         # An engine hands out a file as a tar archive, whose header ends in zeros.
@@ -111,7 +111,7 @@ class Machine:
         return os.path.getmtime(path) if os.path.isfile(path) and not path.startswith(("/dev/std", "/proc/")) else 0.0
 
     def changed_s(self, path: str) -> float:
-        """Return the latest ctime of a file, and of the links that lead to it. Unlike the mtime, nobody can set it."""
+        """Return the latest ctime of a file, and of the links that lead to it. Nobody can set a ctime, unlike an mtime."""
         links = (part for part in (Path(path), *Path(path).parents) if part.is_symlink() and part.parts[1] != "proc")
         return max([os.stat(path).st_ctime, *(link.lstat().st_ctime for link in links)])
 

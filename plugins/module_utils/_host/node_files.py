@@ -202,7 +202,7 @@ class _NodeFiles:
         return known
 
     def _are_old(self, paths: Sequence[str]) -> bool:
-        """Return whether the node has started from these files. It may have restarted since a killed run, but not from its copy."""
+        """Return whether the node has started from these files. A node never starts from a killed run's copy."""
         started_s = self.machine.started_s(self.launch.pid)
         return self.copy not in paths and all(self.machine.changed_s(path) <= started_s for path in paths)
 

@@ -20,7 +20,7 @@ NOTE_FORMAT = 1
 
 
 class Note:
-    """What an earlier run has noted. Apart from the ``copy``, that counts only until the node restarts.
+    """What an earlier run has noted. Apart from the ``salt`` and the ``copy``, a note counts only until the node restarts.
 
     Attributes:
         salt: The salt of its hashes; a new one if there is no note.

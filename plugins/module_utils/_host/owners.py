@@ -60,7 +60,7 @@ def read_client(process: Process, folder: str) -> Optional[Client]:
     if at is None or words[at] in _OTHER_VERBS or not process.unit or process.is_in_session:
         return None
     is_compose = _program(process).endswith("compose") or "compose" in words[:at]
-    # That command of Compose starts a container of its own.
+    # "compose run" starts a container of its own.
     if is_compose and words[at] == "run":
         return None
     return Client(process.unit, folder, is_compose, words[:at], words[at], words[at + 1 :])
@@ -105,9 +105,9 @@ class Owners:
     Args:
         containers: All containers that run.
         processes: The processes of the host.
-        clients: Those of them that are attached to containers.
+        clients: The commands of engines that are attached to containers.
         units: All services of systemd, by name.
-        scripts: The commands of those whose main process is a shell.
+        scripts: The commands of each service whose main process is a shell.
     """
 
     def __init__(
@@ -134,7 +134,7 @@ class Owners:
         first = self._processes.by_pid.get(str(container["State"]["Pid"]))
         conmon = self._processes.by_pid.get(first.parent) if first else None
         for name, unit in self._units.items():
-            # The control group does not tell: that of a conmon is older than a unit that has adopted the container.
+            # A conmon's control group does not tell: the group is older than a unit that has adopted the container.
             if conmon and conmon.name == "conmon" and unit.get("MainPID") == conmon.pid:
                 return {"owner": name}
         clients = [client for client in self._clients if _names(client, container)]
@@ -191,9 +191,9 @@ class Owners:
                 and container["Config"]["Image"] in stray.arguments
             ):
                 found.add(stray.unit)
-            # The environment may name its project.
+            # The client's environment may name the container's project.
             if stray.is_compose and stray.verb in _RUNS and _label(container, _PROJECT):
                 found.add(stray.unit)
-        # Podman notes the unit that has created a container, as that of a Quadlet with a pod.
+        # Podman notes the unit that has created a container, such as the unit of a Quadlet with a pod.
         creator = _label(container, "PODMAN_SYSTEMD_UNIT").rpartition(".")[0]
         return found | ({creator} if self._units.get(creator, {}).get("MainPID", "0") != "0" else set())

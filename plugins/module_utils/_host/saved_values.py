@@ -112,7 +112,7 @@ def _defaults_of_version(version: _Version, salt: str) -> Values:
 
 
 def typed_defaults(version: _Version) -> Dict[str, str]:
-    """Return the defaults of a product's major and minor version. One that was not tested has those of the one before."""
+    """Return the defaults of a product's major and minor version. An untested version has the defaults of the one before."""
     if version[0] == "valkey" and version < _FIRST_TESTED_VALKEY:
         earlier, later = typed_defaults(_LAST_BEFORE_VALKEY), typed_defaults(_FIRST_TESTED_VALKEY)
         return {name: value for name, value in later.items() if earlier.get(name) == value}
@@ -124,9 +124,9 @@ def typed_defaults(version: _Version) -> Dict[str, str]:
 
 
 def _as_read(lines: Sequence[Line], node: Node) -> Iterator[Line]:
-    """Yield the lines, with an empty ``save`` before each one that replaces the earlier ones instead of adding to them.
+    """Yield the lines, with an empty ``save`` before each ``save`` that replaces the earlier points.
 
-    On Redis 6.2 that is the first of each file. From 7.0 on, it is each one after the end of an include.
+    On Redis 6.2, the first ``save`` of each file replaces them. From 7.0 on, each ``save`` after the end of an include does.
     """
     is_from_7_0, is_from_6_2 = "shutdown-timeout" in node.values, "acl-pubsub-default" in node.values
     has_save_by_open_file: List[bool] = [False]

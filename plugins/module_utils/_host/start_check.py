@@ -178,5 +178,5 @@ class _Check:
 
 
 def _is_only_a_path(directive: _Directive) -> bool:
-    """Return whether to keep a line from the server. With another number of words, it only rejects the line."""
+    """Return whether to keep a line from the server. With another number of words, the server only rejects the line."""
     return directive.name in _WITH_PATH and len(directive.words) == 1

@@ -109,7 +109,7 @@ def _unit_standing(unit: Properties) -> Dict[str, Any]:
 
 
 def _container_standing(found: Optional[List[Inspected]]) -> Dict[str, Any]:
-    """Say in the words of systemd how a container stands."""
+    """Say in the words of systemd how a container stands. ``found`` is ``None`` if the engine has not answered."""
     if not found:
         return {} if found is None else {"state": "inactive/removed"}
     state = found[0]["State"]

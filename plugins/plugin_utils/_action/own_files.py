@@ -38,7 +38,10 @@ from .host_files import HostFiles
 
 _ROLES = ("failover", "drain", "move_back", "cordon")
 _PATIENCE_AFTERWARDS = 3
-"""How many connection timeouts the restoring may take. It holds up no switchover, and the play may restart the node next."""
+"""How many connection timeouts the restoring may take.
+
+Restoring holds up no switchover, and the play may restart the node next.
+"""
 
 
 class OwnFiles:
@@ -116,7 +119,7 @@ class OwnFiles:
         return {node.address: host_of(node.address, hosts) for node in nodes}
 
     def _is_at_its_node(self, file: NodeFile) -> bool:
-        """Return whether a login leads to a node's machine. With a local connection, this one must have its address."""
+        """Return whether a login leads to a node's machine. A local connection does if the controller has the node's address."""
         with contextlib.suppress(Exception):
             if self._hosts.login(file.host)[0]._connection.transport == "local":
                 return _is_own_address(host_part(file.address))
@@ -191,7 +194,7 @@ class OwnFiles:
         def is_compared(file: NodeFile) -> bool:
             return not comparisons[file.address].fault
 
-        # The rewrite shows what the node does not: which of its values are not the defaults.
+        # Only the rewritten file shows which of the node's values are not the defaults.
         doubted = (file for file in kept if not is_unedited(file) and is_compared(file))
         comparisons.update(self._hosts.compare(doubted, running, True, of_copy=True))
         unedited = list(filter(is_unedited, kept))

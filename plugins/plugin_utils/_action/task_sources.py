@@ -106,7 +106,7 @@ class Sources:
                 yield path
 
     def _evaluated(self, name: str, tasks: Tasks) -> list[str]:
-        """Return the name for each item of the loops; nothing if that needs a fact or a result."""
+        """Return the evaluated name for each item of the loops; nothing if the name needs a fact or a result."""
 
         def value(raw: Any, scope: Mapping[str, Any]) -> Any:
             return evaluate(self._templar.copy_with_new_env(available_variables={**self._variables, **scope}), raw)

@@ -139,7 +139,7 @@ class UpgradeAction(OwnHostAction):
         return ". ".join(map(str, [failed.get("msg"), *failed.get("failures", ())]))
 
     def _passed_over(self, names: Sequence[str]) -> list[str]:
-        """Say why dnf cannot install the newest version of these packages. With best=False, it keeps that to itself."""
+        """Say why dnf cannot install the newest version of these packages. With best=False, dnf does not tell by itself."""
         if self._manager not in _DNF:
             return []
         said = self._command(self._manager, "upgrade", "--best", "--assumeno", *names).get("stderr", "")
@@ -156,7 +156,7 @@ class UpgradeAction(OwnHostAction):
         elif self._manager in _DNF:
             # The module's update_cache keeps lists that have not expired, by default for two days.
             refresh = functools.partial(self._command, self._manager, "makecache", "--refresh")
-            # Only so does the exit status tell of a skipped repository. The words differ between versions of dnf.
+            # Only with this option does the exit status tell of a skipped repository. dnf's words differ between versions.
             if (result := refresh("--setopt=*.skip_if_unavailable=False")).get("rc"):
                 strict, result = result, refresh()
                 said = f"{strict.get('stderr')} {result.get('stderr')}"
