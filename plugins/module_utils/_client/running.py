@@ -83,6 +83,7 @@ def _of_node(pool: ConnectionPool, node: NodeView, salt: str) -> dict[str, Any]:
         may_have_set=bool(calls & _SETS_SETTINGS) or not counts_subcommands,
         may_have_set_users=bool(calls & _SETS_USERS) or not counts_subcommands,
         is_valkey=node.product == "valkey",
+        has_deleted_user="acl|deluser" in calls,
         login_by_requirepass=login_with(named.get("requirepass", ""), salt),
         host=values_of([("replica-announce-ip", [node.address.host])], salt)["replica-announce-ip"],
     )._asdict()

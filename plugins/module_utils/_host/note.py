@@ -43,6 +43,7 @@ class Note:
         self.copy: Mapping[str, Any] = self._stored.get("copy", {}) if "wordings" in self._stored else {}
         self.included: Sequence[str] = self._of_process.get("included", ())
         self.changed_s: Optional[float] = self._of_process.get("changed_s")
+        self._defaults = state_of([], (), node, self.salt).settings or {}
 
     def state(self, now: State) -> State:
         """Return the noted state. ``now`` is the present state of the files."""
@@ -50,13 +51,16 @@ class Note:
         settings, is_partial = noted.get("settings"), bool(noted.get("is_partial"))
         if settings is not None and "wordings" not in noted:
             settings = self._migrated(settings, is_partial, now)
+        elif settings is not None:
+            at_default = self._defaults.keys() & noted.get("at_default", ())
+            settings = {**{name: self._defaults[name] for name in at_default}, **settings}
         knows_renames = noted.get("knows_renames", True)
         return State(self.salt, settings, noted.get("users"), is_partial, knows_renames, noted.get("wordings", ()))
 
     def _migrated(self, settings: Values, is_partial: bool, now: State) -> Values:
         """Release 4.0.0 has noted only a few defaults, and also that of ``protected-mode`` in a container."""
-        defaults = None if is_partial else state_of([], (), self._node, self.salt).settings
-        migrated = {**(defaults or {}), **{canonical_name(name): digest for name, digest in settings.items()}}
+        defaults = {} if is_partial else self._defaults
+        migrated = {**defaults, **{canonical_name(name): digest for name, digest in settings.items()}}
         may_be_default = migrated.get("protected-mode") == fingerprint(self.salt, "yes")
         if may_be_default and "protected-mode" not in (now.settings or ()):
             del migrated["protected-mode"]
@@ -64,6 +68,10 @@ class Note:
 
     def write(self, state: State, copy: Mapping[str, Any], included: Sequence[str], changed_s: Optional[float]) -> None:
         note = {"format": NOTE_FORMAT, "run_id": self._node.run_id, **state._asdict()}
+        if state.settings is not None:
+            # After a downgrade, a release that knows fewer defaults would take each of them for a deleted line.
+            others = {name: digest for name, digest in state.settings.items() if digest != self._defaults.get(name)}
+            note.update(settings=others, at_default=sorted(state.settings.keys() - others.keys()))
         note.update(copy=copy, included=included, changed_s=changed_s)
         if note != self._stored:
             self._machine.try_to_write(f"{self._file}.redis_ha_note", json.dumps(note), f"{self._file}.redis_ha_new")

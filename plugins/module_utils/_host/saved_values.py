@@ -26,6 +26,7 @@ class Node(NamedTuple):
         salt: The salt of the hashes in ``values``.
         version: Its major and minor version. The product is a flag, because Ansible masks a name that is also a password.
         may_have_set: Whether anybody may have changed a setting since its start. ``may_have_set_users`` is for the users.
+        has_deleted_user: Whether it is known to have run ``ACL DELUSER`` since its start.
         login_by_requirepass: How the user default would log in with the ``requirepass`` that the node runs.
         host: The host of its address, spelled as a value of ``replica-announce-ip``.
         most_clients: The ``maxclients`` that its limit of open files allows. Its host adds that, and ``is_in_container``.
@@ -38,6 +39,7 @@ class Node(NamedTuple):
     may_have_set: bool
     may_have_set_users: bool
     is_valkey: bool = False
+    has_deleted_user: bool = False
     login_by_requirepass: str = ""
     host: str = ""
     most_clients: str = "0"

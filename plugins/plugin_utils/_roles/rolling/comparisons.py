@@ -133,7 +133,8 @@ def _warn_of_other_settings(
     # Unless another node has run CONFIG SET, a new value is the user's edit, and no loss.
     doubted = [address for address in nodes if now.abilities.get(address, {}).get("settings_at_run_time", True)]
     differences = (difference for node in _master_of(turn) for difference in record.differences.get(node, ()))
-    edited = [difference.name for difference in differences if difference.kind == PENDING]
+    # The checks have one name for the output buffer limits of all classes.
+    edited = [difference.name.partition(" ")[0] for difference in differences if difference.kind == PENDING]
     return other_settings(health, doubted, edited)
 
 

@@ -9,7 +9,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from ....module_utils._host.comparison import PENDING, UNKNOWN
@@ -46,8 +46,7 @@ def edits_without_restart(inputs: PlanInput, due: Sequence[str]) -> dict[str, tu
         if not (comparisons and all(seen.has_command_line for seen in comparisons.values())):
             return {}
         found |= comparisons
-    edits = {node: tuple(row for row in seen.differences if row.kind == PENDING) for node, seen in found.items()}
-    edits = {node: rows for node, rows in edits.items() if rows}
+    edits = {node: _edits_of(seen) for node, seen in found.items() if _edits_of(seen)}
     is_refused = any(node in edits for health in inputs.health for node in health.raw.get("without_config_set", ()))
     # Only a host's turn puts back the copy that a killed run has left.
     has_copy = any(answer.files.copied for answer in inputs.answers)
@@ -56,10 +55,17 @@ def edits_without_restart(inputs: PlanInput, due: Sequence[str]) -> dict[str, tu
     return edits
 
 
+def _edits_of(comparison: Comparison) -> tuple[Difference, ...]:
+    return tuple(difference for difference in comparison.differences if difference.kind in (PENDING, UNKNOWN))
+
+
 def needs_restart(edit: Difference) -> bool:
     restarts_if = RESTARTS_ONLY_IF.get(edit.name.partition(" ")[0])
     # A value that is hidden, or a default that is not known, is empty.
     if not (restarts_if and edit.runs and edit.saved):
+        return True
+    if (edit.name, edit.kind, edit.saved) == ("maxmemory", UNKNOWN, "0"):
+        # That would drop a limit which somebody has set at run time, and only the plan of a restart judges that.
         return True
     return restarts_if(edit.runs.strip('"'), edit.saved.strip('"'))
 
@@ -76,8 +82,13 @@ def edit_summary(nodes: Sequence[NodeEdits]) -> str:
 
 
 def _by_edits(nodes: Sequence[NodeEdits]) -> list[tuple[str, str]]:
-    hosts_by_edits = grouped(dict.fromkeys((node.file.host, listed(node.edits)) for node in nodes))
+    hosts_by_edits = grouped(dict.fromkeys((node.file.host, _listed(node.edits)) for node in nodes))
     return [(edits, abridged(hosts)) for edits, hosts in hosts_by_edits.items()]
+
+
+def _listed(edits: Sequence[Difference]) -> str:
+    """List the edits without their kinds, because each of these lines is known to be edited."""
+    return listed(replace(edit, kind=PENDING) for edit in edits)
 
 
 def apply_edits(

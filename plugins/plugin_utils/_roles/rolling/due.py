@@ -21,6 +21,7 @@ from .state_file import Record, with_checksums
 
 _NOT_KNOWN = "the run cannot tell whether it is up to date"
 _EDITED = "its configuration has a pending edit"
+_MAY_BE_EDITED = "its configuration differs from what a node runs, and that may be an edit"
 _REPLACED = "a server runs a program or library that has been replaced"
 _STOPPED = "a server is stopped"
 
@@ -104,7 +105,8 @@ def why_due(look: Look) -> str:
 def edits_alone(look: Look, answers: Sequence[Answer], host: str) -> dict[str, Comparison]:
     """Return the comparisons of a host's nodes if pending edits are its only reason to be due; otherwise nothing."""
     look, comparisons = _restarted(look, answers, host)
-    return comparisons if _reasons_to_restart(look, comparisons) == [_EDITED] else {}
+    # With a whole note, an unknown difference is an edited line whose setting was also changed at run time.
+    return comparisons if set(_reasons_to_restart(look, comparisons)) <= {_EDITED, _MAY_BE_EDITED} else {}
 
 
 def why_restart(look: Look, comparisons: Mapping[str, Comparison]) -> str:
@@ -122,10 +124,11 @@ def _reasons_to_restart(look: Look, comparisons: Mapping[str, Comparison]) -> li
         _faults(look, comparisons) or of_programs == _NOT_KNOWN or (has_silent_node and of_programs != _STOPPED)
     )
     reasons = {
+        f"{_EDITED}, and no note since its node's start rules out others": PENDING in kinds and may_miss_edit,
         _EDITED: PENDING in kinds,
         _REPLACED: of_programs == _REPLACED,
         "a file of a unit is newer than its server": has_edited_unit,
-        "its configuration differs from what a node runs, and that may be an edit": UNKNOWN in kinds,
+        _MAY_BE_EDITED: UNKNOWN in kinds,
         "its configuration is newer than its node, and the run cannot tell what has changed": may_miss_edit,
         _NOT_KNOWN: cannot_tell,
         _STOPPED: of_programs == _STOPPED,

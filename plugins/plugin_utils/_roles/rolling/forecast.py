@@ -133,12 +133,13 @@ def _predicted(seen: Observed, group: MasterGroup, node: Node) -> NodeRestart:
         master=seen.values(group.master),
         usage=seen.usage.get(group.name, Usage()),
         can_save_users=comparison.has_aclfile and not has_edited_user,
+        has_deleted_user=bool(seen.running.get(node.address, {}).get("has_deleted_user")),
     )
 
 
 def _failing_start(node: Node, fault: str) -> Harm:
     remedy = (
-        "Correct that file, or its template. Until then, restart none of these nodes, and reboot none of their hosts."
+        "Correct each file with which a node would not start, or its template. Until then, restart none of those nodes."
     )
     return Harm(node.host, f"the node would not start: {fault}", (BROKEN_CONFIG,), remedy=remedy)
 
@@ -158,7 +159,7 @@ def _rejected_login(seen: Observed, group: MasterGroup, node: Node, restarted: C
     remedy = "Put the masterauth and masteruser that the node runs into its redis.conf, or into its template."
     if kinds != {UNSAVED}:
         remedy = (
-            "Put the old values back. A rolling restart cannot change the password: see "
+            "Put the old masterauth back. A rolling restart cannot change the password: see "
             "docs/guides/configuration.md#change-the-password."
         )
     cause = "a restart would cut the node off, because its master would not accept the masterauth in its files"

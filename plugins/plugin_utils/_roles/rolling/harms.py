@@ -42,6 +42,7 @@ class NodeRestart:
     """A node's values ``before`` and ``after`` its restart, beside those of its ``master`` and what that carries.
 
     ``is_done`` says that the restart has happened. With ``can_save_users``, ``ACL SAVE`` would erase no edit.
+    ``has_deleted_user`` says that the node has run ``ACL DELUSER``.
     """
 
     host: str
@@ -53,6 +54,7 @@ class NodeRestart:
     usage: Usage
     is_done: bool = False
     can_save_users: bool = False
+    has_deleted_user: bool = False
 
 
 @dataclass(frozen=True)
@@ -79,6 +81,8 @@ def harms_of(restart: NodeRestart) -> Iterator[Harm]:
     for difference in restart.differences:
         if difference.name.startswith(USER) and difference.kind == UNSAVED:
             yield from _of_login(restart, difference)
+        elif difference.name.startswith(USER) and difference.kind == UNKNOWN:
+            yield from _of_possibly_revoked_user(restart, difference)
         elif difference.name in MATTERS and difference.kind in (UNSAVED, UNKNOWN):
             yield from _of_setting(restart, difference)
 
@@ -101,7 +105,7 @@ def advice(harms: Sequence[Harm]) -> str:
     """Say how to prevent these harms, and how to consent to them."""
     sentences = []
     if any(harm.may_be_edit for harm in harms):
-        sentences.append("The run cannot tell your edit from a value that CONFIG SET has left unsaved.")
+        sentences.append("The run cannot tell your edit from a change that was made at run time.")
     if lines := dict.fromkeys(f"'{harm.line}'" for harm in harms if harm.line):
         sentences.append(
             "To keep the running values, add these lines to the end of each node's redis.conf, or of its template: "
@@ -233,6 +237,17 @@ def _of_login(restart: NodeRestart, difference: Difference) -> Iterator[Harm]:
         yield Harm(restart.host, cause, (), remedy=remedy)
     else:
         yield Harm(restart.host, cause, (USERS,), remedy=_how_to_save_users(restart))
+
+
+def _of_possibly_revoked_user(restart: NodeRestart, difference: Difference) -> Iterator[Harm]:
+    """Without a note, a user that only the file has is most likely new, unless the node shows that one was revoked."""
+    on_master, before, after = (
+        values.get(difference.name, "") for values in (restart.master, restart.before, restart.after)
+    )
+    may_be_revoked = before.startswith("off") or (not before and restart.has_deleted_user)
+    if may_be_revoked and passwords_of(after) and not passwords_of(on_master):
+        cause = _cause(restart, difference, "a user that may have been revoked could log in again")
+        yield Harm(restart.host, cause, (USERS,), remedy=_how_to_save_users(restart), may_be_edit=True)
 
 
 def _how_to_save_users(restart: NodeRestart) -> str:

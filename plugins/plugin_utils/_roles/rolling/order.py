@@ -73,11 +73,11 @@ def targets(
     for group in groups:
         if not group.master_on(batch):
             continue
-        is_eligible = group.candidates(batch)
-        whole = [node for node in is_eligible if node.address not in lacking] or is_eligible
+        candidates = group.candidates(batch)
+        whole = [node for node in candidates if node.address not in lacking] or candidates
         least = min((node.priority for node in whole), default=0)
         preferred = [node for node in whole if node.priority == least]
-        best = [node for node in preferred if node.host in finished] or (preferred if whole != is_eligible else [])
+        best = [node for node in preferred if node.host in finished] or (preferred if whole != candidates else [])
         if best:
             chosen = min(best, key=lambda node: (load[node.host], node.address))
             load[chosen.host] += 1

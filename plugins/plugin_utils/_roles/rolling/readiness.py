@@ -239,8 +239,8 @@ def _service_findings(look: Look) -> Iterator[Finding]:
         yield Finding(f"neither systemd nor an init script was found for {' or '.join(services)}. {remedy}")
     elif left := servers_left_running(look):
         yield _left_running_finding(look, left)
-    is_resumed = {server.unit for server in look.servers}
-    if stopped := [name for name in services if name in look.facts.stopped and name not in is_resumed]:
+    known_units = {server.unit for server in look.servers}
+    if stopped := [name for name in services if name in look.facts.stopped and name not in known_units]:
         yield Finding(f"{look.maintenance} will start what is not running now: {', '.join(stopped)}. {remedy}")
 
 

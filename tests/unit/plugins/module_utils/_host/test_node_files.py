@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import shutil
 import subprocess
@@ -196,3 +197,15 @@ def test_empty_value_that_a_rewrite_has_left_out_is_no_edit(server):
     assert server.kinds() == {}
     server.file.write_text("hz 10\n")
     assert server.kinds() == {}
+
+
+def test_note_has_no_default_among_its_settings_and_one_without_the_list_of_them_still_counts(server):
+    path = server.folder / "redis.conf.redis_ha_note"
+    server.ask()
+    note = json.loads(path.read_text())
+    assert (list(note["settings"]), "maxmemory" in note["at_default"]) == (["dir"], True)
+    # As release 4.0.0 writes it.
+    path.write_text(json.dumps({key: note[key] for key in note.keys() - {"at_default", "wordings", "knows_renames"}}))
+    server.set("maxmemory", "5")
+    server.file.write_text("# Only a comment is new.\ndir ./\n")
+    assert (server.kinds(), server.ask()["knows_every_edit"]) == ({"maxmemory": "unsaved"}, True)

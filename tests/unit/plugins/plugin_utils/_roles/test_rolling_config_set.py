@@ -73,7 +73,6 @@ def test_plan_shows_the_edit_restarts_no_host_and_is_part_of_an_approval():
 @pytest.mark.parametrize(
     "found",
     [
-        edited("unknown"),
         edited(knows_every_edit=False),
         edited(has_command_line=False),
         edited(facts="current 11\nstale 22\n"),
@@ -87,6 +86,15 @@ def test_plan_shows_the_edit_restarts_no_host_and_is_part_of_an_approval():
 )
 def test_any_doubt_restarts_as_before(found):
     assert (found["to_set"], found["order"]) == ([], [BOTH])
+
+
+def test_edited_line_whose_setting_was_also_changed_at_run_time_needs_no_restart_unless_it_drops_a_limit():
+    assert planned("unknown", has_command_line=True)["lines"] == edited()["lines"]
+    assert [needs_restart(Difference("maxmemory", "unknown", "150", saved)) for saved in ("200", "0")] == [False, True]
+
+
+def test_plan_says_that_a_missing_note_makes_it_restart():
+    assert edited(knows_every_edit=False)["lines"][0].endswith("no note since its node's start rules out others")
 
 
 def test_deadline_applies_and_what_only_a_restart_needs_does_not():

@@ -20,16 +20,28 @@ USUAL = {
 CACHE = {"maxmemory": "100", "maxmemory-policy": "allkeys-lru"}
 
 
-def planned(*changes, on=tuple(ADDRESSES), runs=None, usage=None, look=None, seen=None, said=f"kept {FILE}", **given):
+def planned(
+    *changes,
+    on=tuple(ADDRESSES),
+    runs=None,
+    usage=None,
+    look=None,
+    seen=None,
+    said=f"kept {FILE}",
+    has_deleted_user=False,
+    **given,
+):
     """The plan of a restart. On the hosts `on`, each change has a name, a kind, the running and the saved value."""
     running, answers = {}, []
     for host, address in ADDRESSES.items():
         own = changes if host in on else ()
         values = {**USUAL, **(runs or {}), **{name: saved for name, _kind, _runs, saved in changes}}
         values |= {name: value for name, _kind, value, _saved in own}
-        running[address] = {"values": values, "host": address.partition(":")[0]}
+        running[address] = {"values": values, "host": address.partition(":")[0], "has_deleted_user": has_deleted_user}
+
         rows = [{"name": name, "kind": kind, "runs": old or '""', "saved": new or '""'} for name, kind, old, new in own]
         comparison = {"differences": rows, "new_values": {row[0]: row[3] for row in own}, "has_command_line": True}
+        comparison["saved_master"] = "" if host == "redis-1" else ADDRESSES["redis-1"]
         comparison |= (seen or {}) if host in on else {}
         answers.append({"item": {"host": host}, "rc": 0, "stdout": said, "comparisons": {address: comparison}})
     looks = {host: {"maintenance": "restart", "has_default_services": True, **(look or {})} for host in ADDRESSES}
@@ -103,6 +115,21 @@ CASES = {
     "a revoked user of an aclfile": (REVOKED, {"seen": {"has_aclfile": True}}, "send each node ACL SAVE"),
     "a revoked password": (("user app", "unsaved", "on #b", "on #a #b"), {}, "was revoked"),
     "a user whose line may be new": (("user app", "unknown", "", "on #a"), {}, ""),
+    "a user that may be new after a deletion": (
+        ("user app", "unknown", "", "on #a"),
+        {"has_deleted_user": True},
+        "may have been revoked",
+    ),
+    "a user that is off, and whose line may be new": (
+        ("user app", "unknown", "off #a", "on #a"),
+        {},
+        "may have been revoked",
+    ),
+    "a password that may be new after a deletion": (
+        ("user app", "unknown", "on #a", "on #a #b"),
+        {"has_deleted_user": True},
+        "",
+    ),
     "a user that stays off": (("user app", "unsaved", "", "off #a"), {}, ""),
     "the address of the master": (("replica-announce-ip", "pending", "", "192.0.2.1"), {}, "as 192.0.2.1:6379"),
     "one address for all": (("replica-announce-ip", "pending", "", "#hash"), {}, "same address and port"),
