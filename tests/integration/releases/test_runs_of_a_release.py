@@ -19,6 +19,7 @@ from lab.hosts.network import Network
 from lab.hosts.site import Site
 from lab.hosts.slow_run import FAILOVER, SLOW_RUN, waiting_on_b
 from lab.releases.records import LAST_COMMIT
+from lab.runners.kill import kill_with_descendants
 from lab.runners.playbooks import Workspace
 from lab.servers.files import left_behind
 from lab.sites.example_site import ExampleSite
@@ -85,7 +86,7 @@ def test_own_play_that_was_killed_in_its_switchover_is_finished_with_its_edits_a
         marks = workspace.folder / "ansible/redis_ha_copies"
         with own.start_play(workspace, old, ANSIBLE_COLLECTIONS_PATH=str(released), PYTHONPATH="", **home) as process:
             own.wait_while(lambda: own.is_unmoved(old), process)
-            own.kill(process)
+            kill_with_descendants(process.pid)
         assert len(list(marks.iterdir())) == len(nodes)
 
         with own.start_play(workspace, old, **home) as rerun:
