@@ -32,7 +32,7 @@ from ..plugin_utils._records.switchover import Switchover
 from ..plugin_utils._report.files import ENDINGS, distinct, file_name
 from ..plugin_utils._report.main import report
 from ..plugin_utils._report.moves import moves_report
-from ..plugin_utils._roles import history, pending
+from ..plugin_utils._roles import history, history_journal
 from ..plugin_utils._roles.batch import result_variable
 from ..plugin_utils._roles.changes import planned_changes
 from ..plugin_utils._roles.checks import precheck_artifacts
@@ -51,7 +51,7 @@ from ..plugin_utils._roles.window import (
 from ..plugin_utils._terminal.moves import failover_lines
 
 REPORT_OPTIONS = ("title", "operator", "job", "directory", "name", "formats")
-InterruptedRuns = list[tuple[list[Move], pending.Pending]]
+InterruptedRuns = list[tuple[list[Move], history_journal.Pending]]
 """For each interrupted run: the moves that can be added to the history, and those whose outcome is still unknown."""
 
 
@@ -141,8 +141,8 @@ class ActionModule(WindowAction):
         seen = [move if move.old_master else replace(move, old_master=self._master_before) for move in own]
         views = (self.description.get("topology") or {}).get("masters") or {}
         seen += [Move(name, "unchanged", old_master=view.get("master") or "") for name, view in views.items()]
-        others = [stored for run, stored in pending.load(self.history).items() if run != self.run_id]
-        recorded = pending.recorded_moves(self.history) if others else []
+        others = [stored for run, stored in history_journal.load(self.history).items() if run != self.run_id]
+        recorded = history_journal.recorded_moves(self.history) if others else []
         # After Ctrl-C, a run has shown and recorded its own results. Only its rerun repeats them, for the failback.
         others = [other if other.author.role == self.author.role else other.without(recorded) for other in others]
         return [other.settle(seen, self.servers(seen), recorded) for other in others]
@@ -286,7 +286,7 @@ class ActionModule(WindowAction):
             # A pending record that cannot be removed is harmless, because the history never adds an id twice.
             with contextlib.suppress(OSError):
                 for left in (*(left for _moves, left in found), *self._unresolved_moves(verdict)):
-                    pending.store(self.history, left)
+                    history_journal.store(self.history, left)
         return failure
 
     def _stop_keys(self, verdict: Verdict) -> dict[str, Any]:
@@ -301,12 +301,12 @@ class ActionModule(WindowAction):
         # A maintenance that has ended can only have failed for an edit that a Sentinel has erased.
         return "edits" if self.description["state"].get("ended_at") else "failback"
 
-    def _unresolved_moves(self, verdict: Verdict) -> list[pending.Pending]:
+    def _unresolved_moves(self, verdict: Verdict) -> list[history_journal.Pending]:
         """Return the switchovers of this run whose outcome is unknown.
 
         They stay in a journal beside the history file, until a later run sees where the master ended up.
         """
-        stored = pending.load(self.history).get(self.run_id)
+        stored = history_journal.load(self.history).get(self.run_id)
         if stored is None:
             return []
         window = verdict.window

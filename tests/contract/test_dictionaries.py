@@ -12,7 +12,7 @@ import pytest
 import yaml
 from ansible_collections.redis_ha.sentinel.plugins.filter.main import INPUT_KEYS, decide
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import own_specs
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles import pending_edits
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles import file_answers
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling import (
     containers,
     look,
@@ -175,7 +175,7 @@ def test_rolling_role_names_every_step_and_no_other():
     ("script", "kind", "others"),
     [
         ("restart", restart.Standing, set()),
-        ("pending_edits", pending_edits.Files, set()),
+        ("pending_edits", file_answers.Files, set()),
     ],
 )
 def test_each_word_that_a_script_prints_has_a_field(script, kind, others):

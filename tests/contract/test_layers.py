@@ -41,7 +41,7 @@ PURE_FILES = (
     "_drain.result",
     "_status.rows",
     *(f"_membership.{name}" for name in ("stable_master", "stale_entries", "admission", "removal", "replacement")),
-    *(f"_recover.{name}" for name in ("settings", "comparison", "evidence", "rules", "advice", "turn")),
+    *(f"_recover.{name}" for name in ("settings", "key_comparison", "evidence", "rules", "advice", "turn")),
     *(f"_recover.{name}" for name in ("history", "members", "choice", "plan", "hellos", "result")),
     "_cordon.plan",
     "_cordon.result",

@@ -14,7 +14,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.baseline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model import formats
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.no_log import MASKS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import Move
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles import pending
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles import history_journal
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import Author, record, table
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.groups import RefusalError
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import (
@@ -48,11 +48,11 @@ def test_history_of_earlier_release_is_readable_and_new_records_keep_all_keys(re
     assert record(Move("mymaster", "refused"), Author("failover"), {}, "now").keys() >= moved.keys()
 
 
-@pytest.mark.parametrize("release", releases_with_file("pending.json"))
+@pytest.mark.parametrize("release", releases_with_file("history_journal.json"))
 def test_pending_file_of_earlier_release_yields_record_of_interrupted_switchover(release, tmp_path):
-    written = json.loads(read_recorded_file(release, "pending.json"))
-    (tmp_path / f".moves.jsonl.{written['run']}.pending").write_text(read_recorded_file(release, "pending.json"))
-    (found,) = list(pending.load(str(tmp_path / "moves.jsonl")).values())
+    written = json.loads(read_recorded_file(release, "history_journal.json"))
+    (tmp_path / f".moves.jsonl.{written['run']}.pending").write_text(read_recorded_file(release, "history_journal.json"))
+    (found,) = list(history_journal.load(str(tmp_path / "moves.jsonl")).values())
     (move,), left = found.settle([Move("mymaster", "unchanged", old_master="192.0.2.22:6379")], written["servers"])
     assert (move.old_master, move.new_master) == (written["moves"][0]["old_master"], "192.0.2.22:6379")
     assert (found.author.by, left.moves) == ("ann", ())

@@ -17,7 +17,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind, LinkError, ReplyError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover import triage
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.choice import RecoverRequest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.comparison import Comparison, Difference
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.key_comparison import KeyComparison, KeyDifference
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.main import recover
 from unit.answers import row
 from unit.fake_sentinel import CONVERT_AFTER_S
@@ -196,15 +196,15 @@ class Model(Clock):
         assert_plain(result)
         return result
 
-    def _compare(self, addresses: list[Address]) -> Comparison:
+    def _compare(self, addresses: list[Address]) -> KeyComparison:
         """The model runs no Lua, and its keys have no values."""
         if "EVAL" in self.refused:
-            return Comparison(unread=dict.fromkeys(addresses, "no permission"))
+            return KeyComparison(unread=dict.fromkeys(addresses, "no permission"))
         differences = {}
         for pair in combinations(addresses, 2):
             here, there = (self.nodes[address].keys for address in pair)
-            differences[pair] = Difference(len(here - there), len(there - here), same=len(here & there))
-        return Comparison(tuple(addresses), differences, is_complete=True, covered_percent=100)
+            differences[pair] = KeyDifference(len(here - there), len(there - here), same=len(here & there))
+        return KeyComparison(tuple(addresses), differences, is_complete=True, covered_percent=100)
 
     def kill_the_module_at(self, number: int) -> None:
         """Let the module end before its order of this number, counted from 0."""

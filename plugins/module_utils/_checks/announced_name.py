@@ -15,7 +15,7 @@ from .._model.snapshot import Snapshot
 from .._state.access import is_outside_network
 from .._state.next_commands import instead_of_announcing
 from .._state.saving import how_to_save
-from .difference import shown
+from .replica_difference import shown
 from .spec import CheckSpec
 
 ANNOUNCED_NAME = "announced_name"

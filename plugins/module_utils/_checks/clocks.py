@@ -16,7 +16,7 @@ from .._model.identity import own_nodes
 from .._model.snapshot import NodeView
 from .._model.wording import joined
 from .context import CheckContext
-from .difference import Difference, Pair, Weight
+from .replica_difference import ReplicaDifference, Pair, Weight
 from .spec import CheckSpec
 from .takeover.data import DATA
 
@@ -42,7 +42,7 @@ def clock_ahead_ms(replica: NodeView, master: NodeView) -> int | None:
     return max(0, least_ms - masters_most_ms) + min(0, most_ms - masters_least_ms)
 
 
-def compare_clocks(pair: Pair) -> Iterator[Difference]:
+def compare_clocks(pair: Pair) -> Iterator[ReplicaDifference]:
     """Report clock skew between a replica and its master.
 
     It counts as harmful only if the master has keys with a TTL, and as a loss if the replica is then far ahead.
@@ -53,7 +53,7 @@ def compare_clocks(pair: Pair) -> Iterator[Difference]:
         if _has_ttls(pair.master):
             check, weight = (DATA, Weight.LOSS) if ahead_ms > LOSS_AHEAD_MS else (CLOCKS, Weight.HARMFUL)
         consequence = f"keys would expire that much too {'early' if ahead_ms > 0 else 'late'}"
-        yield Difference(
+        yield ReplicaDifference(
             check, weight, "clock", "0 s", f"{ahead_ms / 1000:+.1f} s", consequence, _CLOCK_SKEW_REMEDY_TEXT
         )
 

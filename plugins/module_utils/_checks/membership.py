@@ -20,7 +20,7 @@ from .._state.next_commands import forget_command, how_to_repoint
 from .._state.node_remedies import hold_before_demotion, node_remedy
 from .._state.node_state import node_state
 from .._state.saving import how_to_save
-from .difference import shown
+from .replica_difference import shown
 from .spec import CheckSpec, Required
 
 

@@ -44,7 +44,7 @@ from . import (
 )
 from .context import AFTER, CheckContext
 from .spec import DECLARED, Declared, Required
-from .takeover import comparison as takeover
+from .takeover import replica_comparison as takeover
 
 SUBJECTS = (
     announced_name,

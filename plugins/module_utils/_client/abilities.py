@@ -16,7 +16,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from contextlib import closing
 from typing import Any, NamedTuple
 
-from .._checks.difference import shown
+from .._checks.replica_difference import shown
 from .._model.address import Address
 from .._model.errors import ReplyError, ServerError
 from .._model.failover_commands import FAILOVER_COMMANDS

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Reads what servers run, so that their hosts can compare it with their files. See _host/comparison.py.
+"""Reads what servers run, so that their hosts can compare it with their files. See _host/pending_or_unsaved.py.
 
 This module is private to the collection redis_ha.sentinel.
 """

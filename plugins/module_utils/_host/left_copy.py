@@ -8,7 +8,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from typing import Any, Dict, List, Mapping, Set
 
-from .comparison import Agreement, agreement
+from .pending_or_unsaved import Agreement, agreement
 from .directives import DISABLED, HASH, USER, Values, fingerprint
 from .saved_values import OTHER_LINES, Node
 

@@ -3,7 +3,7 @@
 
 """Compares the servers of a host with their files, and keeps a note of the last known state beside each redis.conf.
 
-Only names, and values that cannot be secret, leave the host. The controller's ``Comparison`` explains the answer.
+Only names, and values that cannot be secret, leave the host. The controller's ``FileComparison`` explains the answer.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -12,7 +12,7 @@ import os
 import re
 from typing import Any, Dict, List, Mapping, NamedTuple, Optional, Sequence, Tuple
 
-from .comparison import OVERRIDDEN, UNSAVED, Difference, State, compare, is_of_user, learned, state_of
+from .pending_or_unsaved import OVERRIDDEN, UNSAVED, DifferenceRow, State, compare, is_of_user, learned, state_of
 from .config import Files, folder_after, last_value, read_files
 from .directives import RULES, USER, Line, Values, fingerprint, login_with, parse, values_of
 from .launch import Launch, find_launch
@@ -56,7 +56,7 @@ def _answer(machine: Machine, processes: Processes, units: Units, asked: Mapping
 class _Result(NamedTuple):
     """A comparison's ``differences``, the files' ``saved`` values and their state ``now``, and what is ``known`` after it."""
 
-    differences: List[Difference]
+    differences: List[DifferenceRow]
     saved: Values
     now: State
     known: State
@@ -68,7 +68,7 @@ def _is_as_known(files: Files, result: _Result) -> bool:
     return has_known_users and not result.known.is_partial and result.known.settings == result.now.settings
 
 
-def _has_unsaved_line(files: Files, differences: Sequence[Difference]) -> bool:
+def _has_unsaved_line(files: Files, differences: Sequence[DifferenceRow]) -> bool:
     """Return whether a rewrite would save an unsaved value. It saves no user of an aclfile."""
     names = [difference.name for difference in differences if difference.kind == UNSAVED]
     return any(not (files.acl_paths and is_of_user(name)) for name in names)
@@ -113,7 +113,7 @@ class _NodeFiles:
         return read_files(self.machine, source, lambda path: self.launch.root + path, self.folder)
 
     def answer(self, asked: Mapping[str, Any]) -> Dict[str, Any]:
-        """Return the fields of the controller's ``Comparison``, and write the note if that is asked for."""
+        """Return the fields of the controller's ``FileComparison``, and write the note if that is asked for."""
         verdict = self._judge_copy() if asked["has_left_copy"] else ""
         is_of_copy = asked["of_copy"] or verdict == RESUME
         source = self.copy if is_of_copy else self.file

@@ -11,7 +11,7 @@ import os
 from typing import Any, Dict, Mapping, Optional, Sequence
 
 from .._model.settings_table import canonical_name
-from .comparison import State, state_of
+from .pending_or_unsaved import State, state_of
 from .directives import Values, fingerprint
 from .machine import Machine
 from .saved_values import Node

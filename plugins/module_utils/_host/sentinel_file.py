@@ -14,7 +14,7 @@ import os
 from typing import Any, Dict, List, Mapping, Optional, Sequence
 
 from .._model.defaults import COMMON, SINCE
-from .comparison import PENDING, Agreement, Difference, agreement
+from .pending_or_unsaved import PENDING, Agreement, DifferenceRow, agreement
 from .config import last_value, read_files
 from .directives import DISABLED, RULES, USER, Line, Values, fingerprint, login_with, values_of
 from .launch import Launch
@@ -50,7 +50,7 @@ _NOTE_FORMAT = 1
 
 
 def compare_sentinel(machine: Machine, launch: Launch, asked: Mapping[str, Any]) -> Dict[str, Any]:
-    """Return the fields of the controller's ``Comparison``. With ``began_at``, also note the file's lines."""
+    """Return the fields of the controller's ``FileComparison``. With ``began_at``, also note the file's lines."""
     folder = machine.link(f"/proc/{launch.pid}/cwd") or "/"
     files = read_files(machine, asked["file"], lambda path: launch.root + path, folder)
     started_s = machine.started_s(launch.pid)
@@ -112,7 +112,7 @@ def _as_ip(host: str) -> str:
         return ""
 
 
-def sentinel_edits(lines: Sequence[Line], running: Values) -> List[Difference]:
+def sentinel_edits(lines: Sequence[Line], running: Values) -> List[DifferenceRow]:
     """Return the pending edits of a sentinel.conf. A Sentinel saves each ``SENTINEL SET``, so nothing is unsaved.
 
     The names, also those of ``running``, are ``MASTER OPTION``, as that command takes them.
@@ -127,7 +127,7 @@ def sentinel_edits(lines: Sequence[Line], running: Values) -> List[Difference]:
             saved[f"{master} {option}"] = words[2]
     settable = (name for name in running if name.rpartition(" ")[2] in SETTABLE)
     edited = (name for name in settable if agreement(name, saved, running) is Agreement.DIFFERENT)
-    return [Difference(name, PENDING, running[name], saved[name]) for name in edited]
+    return [DifferenceRow(name, PENDING, running[name], saved[name]) for name in edited]
 
 
 def overrides_requirepass(lines: Sequence[Line]) -> bool:

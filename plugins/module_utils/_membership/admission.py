@@ -9,7 +9,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from .._checks.difference import Pair, Weight
+from .._checks.replica_difference import Pair, Weight
 from .._checks.takeover.data import databases_beyond
 from .._checks.takeover.modules import compare_modules
 from .._model.errors import failure

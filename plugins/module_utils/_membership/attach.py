@@ -12,7 +12,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import NamedTuple
 
-from .._checks.difference import Weight
+from .._checks.replica_difference import Weight
 from .._checks.holds import require_no_hold
 from .._checks.replication_login import by_certificate
 from .._client.job import Job, refusal_of

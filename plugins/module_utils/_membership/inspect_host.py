@@ -12,9 +12,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from .._checks.difference import Weight, described
+from .._checks.replica_difference import Weight, described
 from .._checks.persistence import PERSISTENCE
-from .._checks.takeover.comparison import compare
+from .._checks.takeover.replica_comparison import compare
 from .._client.job import Job
 from .._client.snapshots import with_settings
 from .._model.condition import Condition

@@ -13,7 +13,7 @@ import traceback
 from dataclasses import replace
 from typing import Any, Callable
 
-from .._checks.takeover.comparison import foresee_failback
+from .._checks.takeover.replica_comparison import foresee_failback
 from .._model.address import Address
 from .._model.errors import FailoverError, ServerError, failure
 from .._model.outcome import Outcome

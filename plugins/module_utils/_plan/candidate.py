@@ -14,11 +14,11 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 
-from .._checks.difference import Weight, as_check, described, shown
+from .._checks.replica_difference import Weight, as_check, described, shown
 from .._checks.min_replicas import too_few_after
 from .._checks.permissions import check_failover_permitted
 from .._checks.replicas import hidden_check, how_to_resolve
-from .._checks.takeover.comparison import Comparison, compare, foresee_failback
+from .._checks.takeover.replica_comparison import ReplicaComparison, compare, foresee_failback
 from .._model.address import Address
 from .._model.command_line import Remedy
 from .._model.finding import WARNING, Check, critical, refusal, refuse
@@ -189,7 +189,7 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsub
     return move
 
 
-def _risks_to_data(snapshot: Snapshot, old_master: Address, target: Comparison) -> Iterator[str]:
+def _risks_to_data(snapshot: Snapshot, old_master: Address, target: ReplicaComparison) -> Iterator[str]:
     """Yield a note for each reason why promoting ``target`` may lose data, such as an older server version."""
     replica, master = snapshot.node(target.address), snapshot.node(old_master)
     if replica and master and runs_older_version(snapshot, target.address, old_master):
@@ -279,7 +279,7 @@ def _aof_warning(replica: Address) -> str:
     )
 
 
-def _notes_on(request: Request, target: Comparison) -> list[str]:
+def _notes_on(request: Request, target: ReplicaComparison) -> list[str]:
     """Return notes on how the replica to promote differs from the master, and on what could not be compared."""
     # The setting may be a part of a user, as in "keys of user app".
     unexpected = [row for row in target.differences if row.setting.rpartition(" of ")[2] not in request.edited]
@@ -291,7 +291,7 @@ def _notes_on(request: Request, target: Comparison) -> list[str]:
     return notes + [why for _check, why in target.unread]
 
 
-def _is_unsuited(request: Request, other: Comparison, target: Comparison) -> bool:
+def _is_unsuited(request: Request, other: ReplicaComparison, target: ReplicaComparison) -> bool:
     """Return whether Sentinel must be kept from promoting the replica ``other`` instead of the chosen ``target``.
 
     Each argument lists how that replica differs from the master, for example in its settings. ``other`` is ruled out by
@@ -303,7 +303,7 @@ def _is_unsuited(request: Request, other: Comparison, target: Comparison) -> boo
 
 
 def _more_harmful(
-    snapshot: Snapshot, target: Eligibility, eligibility: list[Eligibility], compared: Mapping[Address, Comparison]
+    snapshot: Snapshot, target: Eligibility, eligibility: list[Eligibility], compared: Mapping[Address, ReplicaComparison]
 ) -> tuple[list[Address], list[str]]:
     """Find the replicas that Sentinel could prefer to ``target``, although they would do more harm as the master.
 
@@ -367,7 +367,7 @@ def _short_of_replicas(
 
 
 def _choose(
-    snapshot: Snapshot, request: Request, eligibility: list[Eligibility], compared: Mapping[Address, Comparison]
+    snapshot: Snapshot, request: Request, eligibility: list[Eligibility], compared: Mapping[Address, ReplicaComparison]
 ) -> tuple[Eligibility, tuple[str, ...]]:
     """Return the replica to promote, and notes that explain the choice if Sentinel might have picked another replica.
 
@@ -424,7 +424,7 @@ def _avoid_remedy(snapshot: Snapshot, request: Request, replicas: list[Eligibili
 
 
 def _why_no_replica_is_eligible(
-    snapshot: Snapshot, request: Request, allowed: list[Eligibility], compared: Mapping[Address, Comparison]
+    snapshot: Snapshot, request: Request, allowed: list[Eligibility], compared: Mapping[Address, ReplicaComparison]
 ) -> list[Check]:
     """Return the failed checks that explain why no replica in ``allowed`` can be promoted, best replica first."""
     differing = sorted(

@@ -10,9 +10,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from .._checks.difference import Weight, described
+from .._checks.replica_difference import Weight, described
 from .._checks.min_replicas import too_few_after
-from .._checks.takeover.comparison import Comparison
+from .._checks.takeover.replica_comparison import ReplicaComparison
 from .._model.address import Address
 from .._model.notes import DIFFERS
 from .._model.request import Request
@@ -43,7 +43,7 @@ def preference_notes(
     request: Request,
     target: Address,
     replicas: Sequence[Eligibility],
-    compared: Mapping[Address, Comparison],
+    compared: Mapping[Address, ReplicaComparison],
 ) -> list[str]:
     """Return notes on the ``prefer`` option: which hosts have no replica, and why a preferred replica was not chosen.
 
@@ -83,7 +83,7 @@ def _ineligible(snapshot: Snapshot, request: Request, replica: Eligibility) -> s
     return f"it cannot be queried: {node.error}" if node is not None and not node.reachable else ""
 
 
-def _worse(snapshot: Snapshot, replica: Comparison, target: Comparison) -> str:
+def _worse(snapshot: Snapshot, replica: ReplicaComparison, target: ReplicaComparison) -> str:
     if replica.at_least(Weight.CRITICAL) or replica.harm > target.harm:
         return f"it {DIFFERS} {described(replica.at_least(Weight.HARMFUL))}"
     if too_few_after(snapshot, replica.address):

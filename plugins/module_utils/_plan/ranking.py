@@ -13,9 +13,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from .._checks.difference import Weight, described, shown
+from .._checks.replica_difference import Weight, described, shown
 from .._checks.min_replicas import too_few_after
-from .._checks.takeover.comparison import Comparison, compare
+from .._checks.takeover.replica_comparison import ReplicaComparison, compare
 from .._model.address import Address
 from .._model.finding import Check
 from .._model.notes import DIFFERS
@@ -26,7 +26,7 @@ from .._state.eligibility import Eligibility, assess_for_switchover, skipped_wri
 from .preference import on_preferred_hosts, shared_zone
 
 
-def obstacles(request: Request, comparison: Comparison) -> list[Check]:
+def obstacles(request: Request, comparison: ReplicaComparison) -> list[Check]:
     """Return a failed check for each difference between a replica and the master that rules out promoting the replica.
 
     Differences that the user's options explicitly accept are left out.
@@ -47,7 +47,7 @@ def equally_suited(snapshot: Snapshot, request: Request) -> tuple[Address, ...]:
 
 
 def best_suited(
-    snapshot: Snapshot, request: Request, allowed: list[Eligibility], compared: Mapping[Address, Comparison]
+    snapshot: Snapshot, request: Request, allowed: list[Eligibility], compared: Mapping[Address, ReplicaComparison]
 ) -> tuple[list[Eligibility], tuple[str, ...]]:
     """Return the top-ranked replicas in ``allowed``, and notes on why others were passed over.
 
@@ -125,7 +125,7 @@ def _suited_by_zone(
     return equals, (f"{chosen.address} is preferred for its availability zone {shown(zone)}, which is the master's",)
 
 
-def _least_harmful(replicas: list[Eligibility], compared: Mapping[Address, Comparison]) -> list[Eligibility]:
+def _least_harmful(replicas: list[Eligibility], compared: Mapping[Address, ReplicaComparison]) -> list[Eligibility]:
     """Return the replicas whose differences from the master, such as in settings, would harm applications least.
 
     A replica that could not be compared does not rank higher just because none of its differences are known.
@@ -141,7 +141,7 @@ def _least_harmful(replicas: list[Eligibility], compared: Mapping[Address, Compa
 
 
 def _suited_by_data(
-    snapshot: Snapshot, request: Request, replicas: list[Eligibility], compared: Mapping[Address, Comparison]
+    snapshot: Snapshot, request: Request, replicas: list[Eligibility], compared: Mapping[Address, ReplicaComparison]
 ) -> tuple[list[Eligibility], tuple[str, ...]]:
     """Return the best replicas to promote, and notes on those that were passed over.
 

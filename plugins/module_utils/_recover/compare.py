@@ -26,7 +26,7 @@ from .._model.errors import ReplyError, ServerError
 from .._model.profile import keys_by_database
 from .._model.replies import parse_info
 from .compare_scripts import ABSENT, FINGERPRINTS, MISSING, SCAN, verdict
-from .comparison import Comparison, Difference
+from .key_comparison import KeyComparison, KeyDifference
 
 BUDGET_S = 10.0
 """The time limit of a comparison. It is short because clients may be unable to write until it ends."""
@@ -62,7 +62,7 @@ class _KeysUnreadableError(Exception):
         self.reasons = {address: _why_keys_unreadable(error) for address, error in errors.items()}
 
 
-def compare(pool: ConnectionPool, clock: Clock, addresses: Sequence[Address], budget_s: float = BUDGET_S) -> Comparison:
+def compare(pool: ConnectionPool, clock: Clock, addresses: Sequence[Address], budget_s: float = BUDGET_S) -> KeyComparison:
     """Compare the keys of these nodes, for at most ``budget_s`` seconds.
 
     A node that cannot be read is left out, and is listed in the result's ``unread``.
@@ -81,7 +81,7 @@ def compare(pool: ConnectionPool, clock: Clock, addresses: Sequence[Address], bu
         if not (may_repeat and reading.has_seen_save and clock.now_s() - began_s < budget_s / 2):
             return replace(found, unread=unread)
         may_repeat = False
-    return Comparison(unread=unread)
+    return KeyComparison(unread=unread)
 
 
 class _ComparisonPass:
@@ -94,7 +94,7 @@ class _ComparisonPass:
         self._scanned = 0
         self.has_seen_save = False
 
-    def run(self) -> Comparison:
+    def run(self) -> KeyComparison:
         """Compare keys until all are done or the deadline passes.
 
         Raises:
@@ -109,9 +109,9 @@ class _ComparisonPass:
             after = self._read_info()
         self.has_seen_save = any(_has_saved_rdb(self._before[node], info) for node, info in after.items())
         total = sum(sum(keys_by_database(info).values()) for info in self._before.values())
-        return Comparison(
+        return KeyComparison(
             nodes=tuple(self._nodes),
-            differences={pair: Difference(**counts) for pair, counts in self._counts.items()},
+            differences={pair: KeyDifference(**counts) for pair, counts in self._counts.items()},
             is_complete=bool(after),
             covered_percent=100 if after else min(99, 100 * self._scanned // max(1, total)),
             changed=frozenset(node for node, info in after.items() if _data_may_have_changed(self._before[node], info)),

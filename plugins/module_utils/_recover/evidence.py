@@ -29,7 +29,7 @@ from .._state.node_history import (
 )
 from .._state.node_state import is_loading, key_count, link_down_s
 from .._state.restarted_master import can_key_counts_show_loss, has_data_from_before_restart, is_emptied
-from .comparison import Comparison, Difference
+from .key_comparison import KeyComparison, KeyDifference
 from .history import Histories
 from .members import follows, follows_itself, has_fully_resynced, is_agreed_master, is_linked, is_loading_full_sync
 from .settings import original_priority, replicas_needed
@@ -45,7 +45,7 @@ class Compared:
     That state is used to detect later writes, which can make the result obsolete.
     """
 
-    comparison: Comparison = field(default_factory=Comparison)
+    comparison: KeyComparison = field(default_factory=KeyComparison)
     before: Mapping[Address, NodeView] = field(default_factory=dict)
 
     def proves_covered(self, holder: NodeView, other: NodeView) -> bool:
@@ -211,7 +211,7 @@ class Evidence:
 
     def _has_same_keys_and_may_be_newer(self, holder: NodeView, other: NodeView) -> bool:
         found = self.compared.comparison.between(holder.address, other.address)
-        is_alike = found is not None and found == Difference(same=found.same)
+        is_alike = found is not None and found == KeyDifference(same=found.same)
         return is_alike and key_count(holder) >= key_count(other) and not self.covers(holder=other, other=holder)
 
     def _why_likely_newer(self, holder: NodeView, other: NodeView) -> str:

@@ -36,14 +36,14 @@ from .._guard.catalog import COLLECTION
 from .._guard.inventory import Inventory
 from .._guard.variables import evaluate
 from .._records.parser import parse
-from .._roles.pending_edits import Answer, Comparison, NodeFile, script_arguments
+from .._roles.file_answers import Answer, FileComparison, NodeFile, script_arguments
 from .transport import connect, is_mitogen
 
 _FILES = COLLECTION / "roles/window/files"
 _SOURCES = (
     *("_model.no_log", "_model.settings_table", "_model.defaults", "_host.secrets", "_host.machine", "_host.processes"),
     *("_host.units", "_host.containers", "_host.launch", "_host.directives", "_host.config", "_host.saved_values"),
-    *("_host.comparison", "_host.sentinel_file", "_host.left_copy", "_host.note", "_host.save_lines"),
+    *("_host.pending_or_unsaved", "_host.sentinel_file", "_host.left_copy", "_host.note", "_host.save_lines"),
     *("_host.start_check", "_host.node_files"),
 )
 """What the comparison needs of module_utils, each file after those that it imports."""
@@ -104,11 +104,11 @@ class HostFiles:
         left: Sequence[NodeFile] = (),
         of_copy: bool = False,
         action: str = COMPARE,
-    ) -> dict[str, Comparison]:
+    ) -> dict[str, FileComparison]:
         """Compare each file, or its copy, with what its server runs. ``left`` has those with a killed run's copy."""
         found, questions = {}, dict[str, list[dict[str, Any]]]()
         for file in files:
-            found[file.address] = Comparison("the node has not told its settings", file.is_sentinel)
+            found[file.address] = FileComparison("the node has not told its settings", file.is_sentinel)
             if values := running.get(file.address):
                 asked = {
                     "address": file.address,
@@ -129,7 +129,7 @@ class HostFiles:
                 question["address"]: {"fault": "python3 is missing or has failed"} for question in questions[host]
             }
             for server, fields in (json.loads(answers[1]) if answers else failed).items():
-                found[server] = parse(Comparison, fields, is_sentinel=found[server].is_sentinel)
+                found[server] = parse(FileComparison, fields, is_sentinel=found[server].is_sentinel)
         return found
 
     def login(self, host: str) -> tuple[Any, dict[str, Any]]:

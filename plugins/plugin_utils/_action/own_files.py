@@ -27,9 +27,9 @@ from .._common.results import Result
 from .._guard.inventory import CONTROLLER, Inventory
 from .._records.health import MasterView, NodeRow
 from .._records.parser import parse
-from .._roles.differences import only_in_memory
-from .._roles.pending_edits import Answer, Comparison, NodeFile
-from .._roles.rolling.edits import find_mounts
+from .._roles.difference_text import only_in_memory
+from .._roles.file_answers import Answer, FileComparison, NodeFile
+from .._roles.rolling.reachable_files import find_mounts
 from .._roles.rolling.groups import read_groups
 from .._roles.rolling.inventory import hosts_found_indirectly
 from .._roles.rolling.look import Look
@@ -215,7 +215,7 @@ class OwnFiles:
                 self._finish(file, failures[file.host], file in unedited, comparisons[file.address])
         self._warn()
 
-    def _finish(self, file: NodeFile, failure: str, is_unedited: bool, comparison: Comparison) -> None:
+    def _finish(self, file: NodeFile, failure: str, is_unedited: bool, comparison: FileComparison) -> None:
         """Forget the copy of a file unless its host has reported a ``failure``, and name what stays unsaved."""
         if not failure:
             _forget(file)

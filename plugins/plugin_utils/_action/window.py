@@ -33,7 +33,7 @@ from .._guard.variables import Variables, evaluate
 from .._records.health import Health
 from .._records.move import BEGUN, Move, completed, intent, read_move, read_moves
 from .._records.parser import parse, require_keys
-from .._roles import history_file, pending
+from .._roles import history_file, history_journal
 from .._roles.commands import Invocation, failback, failback_answers, resume, status
 from .._roles.history import Author, record, stop_keys
 from .._roles.window import (
@@ -234,15 +234,15 @@ class WindowAction(ActionBase):
             if move.old_master and move.outcome not in ("unchanged", "refused")
         ]
         journal = self.history or str(Path(constants.DEFAULT_LOCAL_TMP, "redis_ha_moves"))
-        noted = pending.Pending(self.run_id, self.author, (), pending.this_process(), ())
-        noted = pending.load(journal).get(self.run_id, noted).with_results([*intents, *read_moves(results, name)])
+        noted = history_journal.Pending(self.run_id, self.author, (), history_journal.this_process(), ())
+        noted = history_journal.load(journal).get(self.run_id, noted).with_results([*intents, *read_moves(results, name)])
         moves = tuple(replace(move, new_master=promoted) for move in noted.moves) if promoted else noted.moves
         noted = replace(noted, moves=moves, servers=tuple(sorted({*noted.servers, *self.servers(moves)})))
         # A rolling maintenance tells of its failback itself.
         if "__move_back_is_failback" not in self.variables:
             self.leave_summary(self.description, noted.moves)
         try:
-            pending.store(journal, noted)
+            history_journal.store(journal, noted)
         except OSError as error:
             if self.history:
                 self._display.warning(

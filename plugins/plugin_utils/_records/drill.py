@@ -35,7 +35,7 @@ class DrillEvent:
 
 
 @dataclass(frozen=True)
-class Comparison:
+class DrillComparison:
     """The planned switchover whose write pause a drill is compared with.
 
     ``what`` is its label, and empty if there is none.
@@ -63,4 +63,4 @@ class Drill(TaskResult):
     missing_bytes: int | None
     timeline: tuple[DrillEvent, ...]
     given_back: bool | None
-    planned: Comparison
+    planned: DrillComparison

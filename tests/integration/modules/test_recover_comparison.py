@@ -15,7 +15,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.compare import compare
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.comparison import Comparison, Difference
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.key_comparison import KeyComparison, KeyDifference
 
 from lab import Deployment, Process
 from lab.faults.broken_deployments import point_at_dead_master
@@ -85,7 +85,7 @@ def at(node: Process) -> Address:
     return Address(node.host, node.port)
 
 
-def compared(nodes: Sequence[Process], clock: Clock | None = None, user: str | None = None) -> Comparison:
+def compared(nodes: Sequence[Process], clock: Clock | None = None, user: str | None = None) -> KeyComparison:
     options = ConnectionOptions((), node_access=Access(user, user), connect_timeout_s=60)
     with closing(ConnectionPool(options)) as pool:
         return compare(pool, clock or Clock(), [at(node) for node in nodes], budget_s=120)
@@ -119,11 +119,11 @@ def test_data_comparison_ignores_encoding_and_counts_every_changed_key(nodes: li
     count = a.command("DBSIZE")
     point_at_dead_master(a)
     found = compared([a, b])
-    assert found.between(at(a), at(b)) == Difference(same=count), found
+    assert found.between(at(a), at(b)) == KeyDifference(same=count), found
     assert found.proves_equal(at(a), at(b))
     for number, change in enumerate(CHANGES, 1):
         b.command(*change)
-        assert compared([a, b]).between(at(a), at(b)) == Difference(different=number, same=count - number), change
+        assert compared([a, b]).between(at(a), at(b)) == KeyDifference(different=number, same=count - number), change
 
 
 def test_data_comparison_counts_each_key_of_each_database_once(nodes: list[Process]) -> None:
@@ -133,9 +133,9 @@ def test_data_comparison_counts_each_key_of_each_database_once(nodes: list[Proce
     send(b, ("SELECT", 9), ("SET", 0, 0))
     found = compared(nodes)
     assert list(found.differences.values()) == [
-        Difference(300, 501, 0, 700),
-        Difference(1000, 50),
-        Difference(1151, 0, 0, 50),
+        KeyDifference(300, 501, 0, 700),
+        KeyDifference(1000, 50),
+        KeyDifference(1151, 0, 0, 50),
     ]
 
 
@@ -144,7 +144,7 @@ def test_data_comparison_reads_large_keys_in_chunks_and_skips_huge_elements(node
     for node in (a, b):
         send(node, ("SADD", "set", *range(20_000)), ("HSET", "huge", 1, "x" * 5_000_000), ("CONFIG", "RESETSTAT"))
     found = compared([a, b])
-    assert found.between(at(a), at(b)) == Difference(same=1, unknown=1)
+    assert found.between(at(a), at(b)) == KeyDifference(same=1, unknown=1)
     assert not found.proves_equal(at(a), at(b))
     calls = {name.removeprefix("cmdstat_"): row["calls"] for name, row in a.command("INFO", "commandstats").items()}
     assert calls.get("eval", 0) + calls.get("eval_ro", 0) > 15
@@ -160,7 +160,7 @@ def test_data_comparison_includes_functions_and_hash_field_ttls(nodes: list[Proc
         a.command("FUNCTION", "LOAD", "#!lua name=one\nredis.register_function('one', function() return 1 end)")
     if has_field_expiry:
         a.command("HPEXPIREAT", "hash", FAR_MS, "FIELDS", 1, "field")
-    expected = Difference(only_here=has_functions, different=has_field_expiry, same=not has_field_expiry)
+    expected = KeyDifference(only_here=has_functions, different=has_field_expiry, same=not has_field_expiry)
     assert compared([a, b]).between(at(a), at(b)) == expected
 
 
@@ -172,7 +172,7 @@ def test_write_during_comparison_prevents_proof_of_equal_data(
     for node in (a, b):
         node.command("SET", "key", 1)
     found = compared([a, b], Meddling(lambda: b.command(*command)))
-    assert found.between(at(a), at(b)) == Difference(same=1)
+    assert found.between(at(a), at(b)) == KeyDifference(same=1)
     assert found.proves_equal(at(a), at(b)) == is_proof
 
 
@@ -208,4 +208,4 @@ def test_data_comparison_works_across_versions_and_counts_module_types_as_unknow
         assert compared(nodes).proves_equal(at(a), at(b))
         for node in (b, c):
             node.command("VADD", "vectors", "VALUES", 2, 1, 1, node.name)
-        assert compared([b, c]).between(at(b), at(c)) == Difference(same=a.command("DBSIZE"), unknown=1)
+        assert compared([b, c]).between(at(b), at(c)) == KeyDifference(same=a.command("DBSIZE"), unknown=1)

@@ -12,7 +12,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.running import _of_sentinel
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.pending_edits import NodeFile
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.file_answers import NodeFile
 
 from lab import Deployment
 from lab.runners.node_files import NodeFiles

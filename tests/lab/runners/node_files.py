@@ -14,7 +14,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.running 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.views import ask_node_and_settings
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.host_files import HostFiles
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.pending_edits import NodeFile
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.file_answers import NodeFile
 
 
 class NodeFiles(HostFiles):

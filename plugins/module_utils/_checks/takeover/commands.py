@@ -10,11 +10,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ..difference import Difference, Pair, Weight, shown
+from ..replica_difference import ReplicaDifference, Pair, Weight, shown
 from .settings import SETTINGS
 
 
-def compare_commands(pair: Pair) -> Iterator[Difference]:
+def compare_commands(pair: Pair) -> Iterator[ReplicaDifference]:
     """Yield a difference for each command that the master has run, and that the replica has renamed or lacks."""
     address = pair.replica.address
     remedy = (
@@ -31,6 +31,6 @@ def compare_commands(pair: Pair) -> Iterator[Difference]:
                 else (Weight.HARMFUL, "the master has run it")
             )
             consequence = f"every call of it would fail, and {use}"
-            yield Difference(
+            yield ReplicaDifference(
                 SETTINGS, weight, f"command {shown(name.upper())}", "known", "unknown", consequence, remedy
             )

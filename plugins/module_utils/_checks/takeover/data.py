@@ -19,7 +19,7 @@ from ..._model.versions import match_master, skipped_commands
 from ..._model.wording import joined
 from ..._state.eligibility import NEARLY_FULL, NO_EVICTION, outgrows_its_limit, own_memory_bytes
 from ..._state.saving import how_to_save
-from ..difference import Difference, Pair, Weight, counter
+from ..replica_difference import ReplicaDifference, Pair, Weight, counter
 from .settings import SETTINGS
 
 DATA = "takeover_data"
@@ -35,7 +35,7 @@ _ENCODING = re.compile(r".*-max-(listpack|intset)-.*|list-compress-depth|hll-.*|
 """The settings that decide how much memory the same keys need."""
 
 
-def compare_data(pair: Pair) -> Iterator[Difference]:
+def compare_data(pair: Pair) -> Iterator[ReplicaDifference]:
     """Yield a difference for data that the replica lacks, and for keys that only the replica has."""
     yield from list(_version_differences(pair)) or _skipped_commands(pair)
     yield from _search_writes(pair)
@@ -50,13 +50,13 @@ def databases_beyond(master: NodeView, databases: str) -> dict[int, int]:
     return {number: keys for number, keys in in_use.items() if databases.isdecimal() and number >= int(databases)}
 
 
-def _version_differences(pair: Pair) -> Iterator[Difference]:
+def _version_differences(pair: Pair) -> Iterator[ReplicaDifference]:
     """Report writes that a replica skips because it runs an older version than its master.
 
     Neither its key count nor its error statistics need reveal them.
     """
     if skipped := skipped_commands(pair.replica, pair.master, pair.of_master.commands):
-        yield Difference(
+        yield ReplicaDifference(
             DATA,
             Weight.LOSS,
             OLD_VERSION,
@@ -67,13 +67,13 @@ def _version_differences(pair: Pair) -> Iterator[Difference]:
         )
 
 
-def _skipped_commands(pair: Pair) -> Iterator[Difference]:
+def _skipped_commands(pair: Pair) -> Iterator[ReplicaDifference]:
     """Report commands that failed on the replica. The count includes those before its last full resync."""
     address = pair.replica.address
     if count := counter(pair.replica, "unexpected_error_replies"):
         is_older = pair.replica.older_than(pair.master)
         cause = match_master("it", pair.replica, pair.master) if is_older else "Fix that cause"
-        yield Difference(
+        yield ReplicaDifference(
             DATA,
             Weight.LOSS,
             SKIPPED_COMMANDS,
@@ -85,9 +85,9 @@ def _skipped_commands(pair: Pair) -> Iterator[Difference]:
         )
 
 
-def _search_writes(pair: Pair) -> Iterator[Difference]:
+def _search_writes(pair: Pair) -> Iterator[ReplicaDifference]:
     if commands := joined(pair.of_master.rising_writes):
-        yield Difference(
+        yield ReplicaDifference(
             DATA,
             Weight.LOSS,
             "search dictionaries or aliases",
@@ -98,10 +98,10 @@ def _search_writes(pair: Pair) -> Iterator[Difference]:
         )
 
 
-def _databases(pair: Pair) -> Iterator[Difference]:
+def _databases(pair: Pair) -> Iterator[ReplicaDifference]:
     master, replica = pair.values("databases")
     if master.isdecimal() and (beyond := databases_beyond(pair.master, replica)):
-        yield Difference(
+        yield ReplicaDifference(
             DATA,
             Weight.LOSS,
             "databases",
@@ -113,7 +113,7 @@ def _databases(pair: Pair) -> Iterator[Difference]:
         )
 
 
-def _keys(pair: Pair) -> Iterator[Difference]:
+def _keys(pair: Pair) -> Iterator[ReplicaDifference]:
     ours, theirs = pair.master.replication, pair.replica.replication
     if ours is None or theirs is None or ours.replid != theirs.replid or not theirs.link_up:
         return
@@ -130,7 +130,7 @@ def _keys(pair: Pair) -> Iterator[Difference]:
             if setting
             else f"Check the log of {pair.replica.address}. Then"
         )
-        yield Difference(DATA, weight, "keys", str(master), str(replica), consequence, f"{first} {COPY_AGAIN}.")
+        yield ReplicaDifference(DATA, weight, "keys", str(master), str(replica), consequence, f"{first} {COPY_AGAIN}.")
 
 
 def _find_missing_keys(pair: Pair, missing: int, apart_bytes: int) -> tuple[Weight, str, str] | None:
@@ -159,7 +159,7 @@ def _find_extra_keys(pair: Pair, surplus: int, apart_bytes: int) -> tuple[Weight
     return None
 
 
-def _memory(pair: Pair) -> Iterator[Difference]:
+def _memory(pair: Pair) -> Iterator[ReplicaDifference]:
     """Yield a difference if the replica is above its own ``maxmemory``, a limit that only a master enforces."""
     if not outgrows_its_limit(pair.replica, pair.master):
         return
@@ -178,9 +178,9 @@ def _memory(pair: Pair) -> Iterator[Difference]:
             f"as the master, the replica would evict about {1 - limit / replica:.0%} of its data at once to get within"
             " its maxmemory. The master is a full cache with the same settings, and evicts keys already"
         )
-        yield Difference(DATA, Weight.HARMFUL, "used memory", str(master), str(replica), text, more)
+        yield ReplicaDifference(DATA, Weight.HARMFUL, "used memory", str(master), str(replica), text, more)
         return
-    yield Difference(
+    yield ReplicaDifference(
         DATA if evicts else SETTINGS,
         Weight.LOSS if evicts else Weight.CRITICAL,
         "used memory",
@@ -211,14 +211,14 @@ def _is_same_cache(pair: Pair, surplus_share: float) -> bool:
     )
 
 
-def _scripts(pair: Pair) -> Iterator[Difference]:
+def _scripts(pair: Pair) -> Iterator[ReplicaDifference]:
     """Yield a difference if the replica lacks scripts that clients loaded on the master with SCRIPT LOAD.
 
     From Redis 7.0 on, scripts are not replicated. Clients that send EVAL do not depend on the script cache.
     """
     master, replica = (counter(node, "number_of_cached_scripts") for node in (pair.master, pair.replica))
     if master > replica and "script|load" in pair.of_master.commands:
-        yield Difference(
+        yield ReplicaDifference(
             DATA,
             Weight.SLIGHT,
             "cached scripts",

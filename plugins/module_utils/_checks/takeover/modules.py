@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ..difference import Difference, Pair, Weight, shown
+from ..replica_difference import ReplicaDifference, Pair, Weight, shown
 
 MODULES = "takeover_modules"
 
@@ -30,7 +30,7 @@ COMMANDS_OF_MODULES = {
 SAME_COMMANDS = {"rejson": "json", "json": "rejson", "search": "searchlight", "searchlight": "search"}
 
 
-def compare_modules(pair: Pair) -> Iterator[Difference]:
+def compare_modules(pair: Pair) -> Iterator[ReplicaDifference]:
     """Yield a difference for each module that only one node has, or whose versions differ."""
     ours, theirs = pair.of_master.modules, pair.of_replica.modules
     if ours is None or theirs is None:
@@ -42,7 +42,7 @@ def compare_modules(pair: Pair) -> Iterator[Difference]:
                 f"version {shown(modules[name])}" if name in modules else "missing" for modules in (ours, theirs)
             )
             remedy = f"Load the same modules on {pair.replica.address} as on the master (loadmodule)."
-            yield Difference(MODULES, weight, f"module {shown(name)}", on_master, on_replica, consequence, remedy)
+            yield ReplicaDifference(MODULES, weight, f"module {shown(name)}", on_master, on_replica, consequence, remedy)
 
 
 def _assess_module(

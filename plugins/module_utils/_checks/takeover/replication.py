@@ -13,12 +13,12 @@ from ipaddress import ip_address
 
 from ..._model.snapshot import is_loopback
 from ..._state.saving import how_to_save
-from ..difference import Difference, Pair, Weight, shown
+from ..replica_difference import ReplicaDifference, Pair, Weight, shown
 
 REPLICATION = "takeover_replication"
 
 
-def compare_replication(pair: Pair) -> Iterator[Difference]:
+def compare_replication(pair: Pair) -> Iterator[ReplicaDifference]:
     """Yield the settings that would disrupt the old master's replication from this replica, or change its address."""
     master, replica = pair.master.address, pair.replica.address
     uses_tls, follows_by_tls = pair.values("tls-replication")
@@ -26,7 +26,7 @@ def compare_replication(pair: Pair) -> Iterator[Difference]:
     ports = {pair.values("port")[1]: "no", pair.values("tls-port")[1]: "yes"}
     needed = ports.get(str(replica.port), follows_by_tls) or "no"
     if pair.of_master.settings and pair.of_replica.settings and (uses_tls or "no") != needed:
-        yield Difference(
+        yield ReplicaDifference(
             REPLICATION,
             Weight.CRITICAL,
             "tls-replication",
@@ -44,7 +44,7 @@ def compare_replication(pair: Pair) -> Iterator[Difference]:
     # answers PSYNC with MASTERDOWN.
     if "no" in serves and pair.master.compatible_version < (7, 0, 0):
         strict = (address for address, value in zip((master, replica), serves) if value == "no")
-        yield Difference(
+        yield ReplicaDifference(
             REPLICATION,
             # Redis 6.0 connects only once a second, which is usually after the promotion.
             Weight.CRITICAL if pair.master.compatible_version >= (6, 2, 0) else Weight.HARMFUL,
@@ -59,7 +59,7 @@ def compare_replication(pair: Pair) -> Iterator[Difference]:
         )
 
 
-def _announced_host(pair: Pair) -> Iterator[Difference]:
+def _announced_host(pair: Pair) -> Iterator[ReplicaDifference]:
     """Yield a difference if the demoted master would be listed under a different host than Sentinel monitors.
 
     The new master lists it at its ``replica-announce-ip``, or else at the source address of its connection.
@@ -97,7 +97,7 @@ def _source_host(pair: Pair) -> str:
     return "127.0.0.1" if pair.replica.address.host.startswith("127.") else ""
 
 
-def _announced_port(pair: Pair) -> Iterator[Difference]:
+def _announced_port(pair: Pair) -> Iterator[ReplicaDifference]:
     own = pair.values("replica-announce-port")[0]
     listens = pair.values("tls-port" if pair.values("tls-replication")[0] == "yes" else "port")[0]
     port = own if own not in ("", "0") else listens
@@ -107,9 +107,9 @@ def _announced_port(pair: Pair) -> Iterator[Difference]:
         )
 
 
-def _listed_twice(pair: Pair, setting: str, wanted: object, where: str, is_certain: bool = True) -> Difference:
+def _listed_twice(pair: Pair, setting: str, wanted: object, where: str, is_certain: bool = True) -> ReplicaDifference:
     master = pair.master.address
-    return Difference(
+    return ReplicaDifference(
         REPLICATION,
         Weight.SLIGHT,
         setting,

@@ -26,7 +26,7 @@ from ..._model.usage import has_no_effect, proof_of_harm
 from ..._state.eligibility import NEARLY_FULL, NO_EVICTION
 from ..._state.markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
 from ..._state.saving import how_to_save, lacks_config_file
-from ..difference import Difference, Pair, Weight, counter, shown
+from ..replica_difference import ReplicaDifference, Pair, Weight, counter, shown
 from ..persistence import PERSISTENCE
 from .usage import usage_of
 
@@ -43,7 +43,7 @@ GUARD_THE_HOST = ("maxmemory", "maxmemory-clients")
 """Limits that keep a host from running out of memory. A remedy never removes those of the master."""
 
 
-def compare_settings(pair: Pair) -> Iterator[Difference]:
+def compare_settings(pair: Pair) -> Iterator[ReplicaDifference]:
     """Yield a difference for each relevant setting that both nodes have, but with different values."""
     ours, theirs = pair.of_master.settings or {}, pair.of_replica.settings or {}
     if is_held(pair.master):
@@ -52,7 +52,7 @@ def compare_settings(pair: Pair) -> Iterator[Difference]:
         master, replica = (_normalize(name, value) for value in (ours[name], theirs[name]))
         weight, consequence = _assess_setting(pair, name, master, replica) if master != replica else (None, "")
         if weight is not None:
-            found = Difference(
+            found = ReplicaDifference(
                 SETTINGS, weight, shown(name), *_shown_values(name, pair), consequence, _remedy(pair, name)
             )
             yield found._replace(waived_by=PERSISTENCE) if name in SAVING else found

@@ -12,7 +12,7 @@ from ..._model.profile import Clients, Profile
 from ..._model.snapshot import NodeView, is_loopback
 from ..._model.usage import Usage
 from ..._state.eligibility import own_memory_bytes
-from ..difference import counter
+from ..replica_difference import counter
 from .users import is_agent
 
 

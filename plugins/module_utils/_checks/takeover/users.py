@@ -16,7 +16,7 @@ from collections.abc import Iterable, Iterator
 from ..._model.profile import RULES_AS_GIVEN, Profile, User
 from ..._model.snapshot import NodeView, is_loopback
 from ..._state.saving import how_to_save
-from ..difference import Difference, Pair, Weight, shown
+from ..replica_difference import ReplicaDifference, Pair, Weight, shown
 
 USERS = "takeover_users"
 
@@ -35,7 +35,7 @@ Finding = tuple[bool, str, str, str]
 """A tuple of: whether the replica permits less, the attribute that differs, the master's value, the replica's value."""
 
 
-def compare_users(pair: Pair) -> Iterator[Difference]:
+def compare_users(pair: Pair) -> Iterator[ReplicaDifference]:
     """Yield the differences between the two nodes' ACL users. If those cannot be read, compare ``requirepass``."""
     ours, theirs = pair.of_master.users, pair.of_replica.users
     if ours is None or theirs is None:
@@ -53,7 +53,7 @@ def compare_users(pair: Pair) -> Iterator[Difference]:
     yield from _compare_roles(pair)
 
 
-def _compare_roles(pair: Pair) -> Iterator[Difference]:
+def _compare_roles(pair: Pair) -> Iterator[ReplicaDifference]:
     """Yield a difference for each ACL role of the master that has other rules on the replica.
 
     A missing role is not reported here: it cannot have users, so those who hold it on the master differ themselves.
@@ -67,7 +67,7 @@ def _compare_roles(pair: Pair) -> Iterator[Difference]:
                 f" with ACL SETROLE. {_how_to_save_users(pair)}"
             )
             consequence = "the users of that role might have other permissions"
-            yield Difference(
+            yield ReplicaDifference(
                 USERS, Weight.HARMFUL, f"role {shown(name)}", shown(master), shown(replica), consequence, remedy
             )
 
@@ -77,7 +77,7 @@ def _role_rules(role: User) -> str:
     return " ".join([*patterns, *_sort_rules(role.commands), *sorted(map(_sort_selector, role.more))])
 
 
-def _difference(pair: Pair, name: str, finding: Finding) -> Difference:
+def _difference(pair: Pair, name: str, finding: Finding) -> ReplicaDifference:
     less, what, master, replica = finding
     connections = pair.of_master.clients.by_user.get(name, 0) if pair.of_master.clients else 0
     user = shown(name)
@@ -113,7 +113,7 @@ def _difference(pair: Pair, name: str, finding: Finding) -> Difference:
             f"If each host has its own login for {user}, as for monitoring, change nothing. Otherwise, o{remedy[1:]}"
         )
     setting = f"{what} of user {user}" if what else f"user {user}"
-    return Difference(USERS, weight, setting, master, replica, consequence, f"{remedy}. {_how_to_save_users(pair)}")
+    return ReplicaDifference(USERS, weight, setting, master, replica, consequence, f"{remedy}. {_how_to_save_users(pair)}")
 
 
 def is_agent(name: str, master: NodeView, profile: Profile) -> bool:

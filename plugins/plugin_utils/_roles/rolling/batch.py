@@ -17,7 +17,7 @@ from ..._records.health import Health, MasterView
 from ..._records.move import Move, intent
 from ..._records.parser import Names
 from .blocked_replicas import read_blockers
-from .edits import Edits, with_mounts
+from .reachable_files import Edits, with_mounts
 from .groups import MasterGroup, Node, cordoned_hosts, read_groups, with_stopped_sentinels
 from .order import expected, shared_machine_obstacles, targets
 from .servers import Outcome, before, servers_on

@@ -15,11 +15,11 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from ....module_utils._host.comparison import PENDING, UNKNOWN, UNSAVED, is_of_user
+from ....module_utils._host.pending_or_unsaved import PENDING, UNKNOWN, UNSAVED, is_of_user
 from ....module_utils._model.abridged import abridged
 from ..._records.health import Health
 from ..._records.parser import parse
-from ..pending_edits import Difference
+from ..file_answers import FileDifference
 from .groups import MasterGroup
 from .state_file import Record
 
@@ -146,7 +146,7 @@ def judge_batch(
 
 
 def dropping_nodes(
-    blockers: Iterable[Blocker], health: Iterable[Health], differences: Mapping[str, Sequence[Difference]]
+    blockers: Iterable[Blocker], health: Iterable[Health], differences: Mapping[str, Sequence[FileDifference]]
 ) -> list[str]:
     """Return the replicas that are blocked by a setting or user of which their restart may have dropped an unsaved value."""
     critical = {node: names for result in health for node, names in result.raw.get("blocking_settings", {}).items()}
@@ -160,7 +160,7 @@ def dropping_nodes(
     return found
 
 
-def with_edited_users(blocker: Blocker, differences: Iterable[Difference]) -> Blocker:
+def with_edited_users(blocker: Blocker, differences: Iterable[FileDifference]) -> Blocker:
     """Replace the advice to copy the master's users if only an edit has changed the users. A copy would undo the edit."""
     if blocker.error != _USERS or {difference.kind for difference in differences if is_of_user(difference.name)} != {
         PENDING

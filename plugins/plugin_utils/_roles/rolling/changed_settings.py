@@ -11,18 +11,18 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Optional
 
-from ....module_utils._host.comparison import OVERRIDDEN, is_of_user, shown
+from ....module_utils._host.pending_or_unsaved import OVERRIDDEN, is_of_user, shown
 from ....module_utils._model.abridged import abridged, grouped
 from ....module_utils._model.wording import counted
 from ..._common.results import Result
-from ..differences import listed
-from ..pending_edits import Difference
+from ..difference_text import listed
+from ..file_answers import FileDifference
 
 Settings = dict[str, dict[str, dict[str, Optional[str]]]]
 """Address of a node -> setting -> its value ``before`` and ``after``. Both are ``None`` if it may be secret."""
 
 
-def changed_settings(differences: Mapping[str, Iterable[Difference]], running: Result) -> Settings:
+def changed_settings(differences: Mapping[str, Iterable[FileDifference]], running: Result) -> Settings:
     """Return those of the nodes' earlier ``differences`` from their files whose running value has changed since."""
     found: Settings = {}
     for node in filter(running.__contains__, differences):
@@ -46,8 +46,8 @@ def sentences(settings: Result, has_restarted: bool) -> list[str]:
     return [f"{how}, on {abridged(nodes)}: {text}." for text, nodes in nodes_by_changes.items()]
 
 
-def _as_difference(setting: tuple[str, Result]) -> Difference:
+def _as_difference(setting: tuple[str, Result]) -> FileDifference:
     name, values = setting
     if None in (values.get("before"), values.get("after")):
-        return Difference(name, "", "", "")
-    return Difference(name, "", values["before"] or '""', values["after"] or '""')
+        return FileDifference(name, "", "", "")
+    return FileDifference(name, "", values["before"] or '""', values["after"] or '""')

@@ -12,15 +12,15 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ....module_utils._host.comparison import PENDING, UNKNOWN
+from ....module_utils._host.pending_or_unsaved import PENDING, UNKNOWN
 from ....module_utils._model.abridged import abridged, grouped
 from ....module_utils._model.settings_table import RESTARTS_ONLY_IF, name_in_version
 from ..._common.results import Result
 from ..._records.health import Topology
 from ..._records.parser import parse
 from ..._records.task import TaskResult
-from ..differences import listed
-from ..pending_edits import Answer, Comparison, Difference, Hosts, NodeFile
+from ..difference_text import listed
+from ..file_answers import Answer, FileComparison, FileDifference, Hosts, NodeFile
 from .changed_settings import Settings, changed_settings
 from .due import edits_alone
 from .plan_input import PlanInput
@@ -31,12 +31,12 @@ class NodeEdits:
     """The pending ``edits`` of a node's ``file`` that the plan applies without a restart."""
 
     file: NodeFile
-    edits: tuple[Difference, ...]
+    edits: tuple[FileDifference, ...]
 
 
-def edits_without_restart(inputs: PlanInput, due: Sequence[str]) -> dict[str, tuple[Difference, ...]]:
+def edits_without_restart(inputs: PlanInput, due: Sequence[str]) -> dict[str, tuple[FileDifference, ...]]:
     """Return the edits of the nodes on the ``due`` hosts, by address; nothing if any of those hosts needs a restart."""
-    found: dict[str, Comparison] = {}
+    found: dict[str, FileComparison] = {}
     for host in due:
         look = inputs.looks.get(host)
         # The user's tasks expect a host's turn.
@@ -55,11 +55,11 @@ def edits_without_restart(inputs: PlanInput, due: Sequence[str]) -> dict[str, tu
     return edits
 
 
-def _edits_of(comparison: Comparison) -> tuple[Difference, ...]:
+def _edits_of(comparison: FileComparison) -> tuple[FileDifference, ...]:
     return tuple(difference for difference in comparison.differences if difference.kind in (PENDING, UNKNOWN))
 
 
-def needs_restart(edit: Difference) -> bool:
+def needs_restart(edit: FileDifference) -> bool:
     restarts_if = RESTARTS_ONLY_IF.get(edit.name.partition(" ")[0])
     # A value that is hidden, or a default that is not known, is empty.
     if not (restarts_if and edit.runs and edit.saved):
@@ -86,7 +86,7 @@ def _by_edits(nodes: Sequence[NodeEdits]) -> list[tuple[str, str]]:
     return [(edits, abridged(hosts)) for edits, hosts in hosts_by_edits.items()]
 
 
-def _listed(edits: Sequence[Difference]) -> str:
+def _listed(edits: Sequence[FileDifference]) -> str:
     """List the edits without their kinds, because each of these lines is known to be edited."""
     return listed(replace(edit, kind=PENDING) for edit in edits)
 
@@ -134,7 +134,7 @@ def _remaining_differences(nodes: Sequence[NodeEdits], answers: Sequence[Answer]
     comparisons = {address: seen for answer in answers for address, seen in answer.comparisons.items()}
     found = []
     for node in nodes:
-        seen = comparisons.get(node.file.address, Comparison("its host has not answered"))
+        seen = comparisons.get(node.file.address, FileComparison("its host has not answered"))
         names = {edit.name for edit in node.edits}
         left = [row for row in seen.differences if row.name in names or row.kind in (PENDING, UNKNOWN)]
         if seen.fault:

@@ -17,9 +17,9 @@ from dataclasses import replace
 from typing import Any, Callable
 
 from ..._records.health import Topology
-from ..pending_edits import failures
-from .edits import files_of
-from .erased import files_of_sentinels, judge_before_restart
+from ..file_answers import failures
+from .reachable_files import files_of
+from .sentinel_edits import files_of_sentinels, judge_before_restart
 from .groups import MasterGroup, Node
 from .restarts import stop_for_foreseen_harm
 from .state_file import with_differences

@@ -11,10 +11,10 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 
-from ....module_utils._host.comparison import PENDING, UNKNOWN
+from ....module_utils._host.pending_or_unsaved import PENDING, UNKNOWN
 from ....module_utils._model.abridged import abridged, grouped
 from ..kinds import kind_of
-from ..pending_edits import Answer, Comparison
+from ..file_answers import Answer, FileComparison
 from .look import Look, servers_left_running, services_to_restart
 from .packages import OFFERS_NOTHING
 from .state_file import Record, with_checksums
@@ -102,19 +102,19 @@ def why_due(look: Look) -> str:
     return _NOT_KNOWN if look.has_updates is None and why != _REPLACED else why
 
 
-def edits_alone(look: Look, answers: Sequence[Answer], host: str) -> dict[str, Comparison]:
+def edits_alone(look: Look, answers: Sequence[Answer], host: str) -> dict[str, FileComparison]:
     """Return the comparisons of a host's nodes if pending edits are its only reason to be due; otherwise nothing."""
     look, comparisons = _restarted(look, answers, host)
     # With a whole note, an unknown difference is an edited line whose setting was also changed at run time.
     return comparisons if set(_reasons_to_restart(look, comparisons)) <= {_EDITED, _MAY_BE_EDITED} else {}
 
 
-def why_restart(look: Look, comparisons: Mapping[str, Comparison]) -> str:
+def why_restart(look: Look, comparisons: Mapping[str, FileComparison]) -> str:
     """Return why the servers of a host need a restart; empty if they need none. ``comparisons`` has its nodes' files."""
     return next(iter(_reasons_to_restart(look, comparisons)), "")
 
 
-def _reasons_to_restart(look: Look, comparisons: Mapping[str, Comparison]) -> list[str]:
+def _reasons_to_restart(look: Look, comparisons: Mapping[str, FileComparison]) -> list[str]:
     kinds = {difference.kind for seen in comparisons.values() for difference in seen.differences}
     of_programs = _of_programs(look) if look.has_answered else _NOT_KNOWN
     has_silent_node = any(not (server.pid or server.is_sentinel) for server in look.servers)
@@ -147,7 +147,7 @@ def lasting_doubts(looks: Mapping[str, Look], answers: Sequence[Answer], hosts: 
     ]
 
 
-def _restarted(look: Look, answers: Sequence[Answer], host: str) -> tuple[Look, dict[str, Comparison]]:
+def _restarted(look: Look, answers: Sequence[Answer], host: str) -> tuple[Look, dict[str, FileComparison]]:
     """Return the look at the servers that a restart of the host reaches, and the comparisons of its nodes.
 
     A server that the user's ``rolling_services`` leaves out would make its host due in every run.
@@ -161,9 +161,9 @@ def _restarted(look: Look, answers: Sequence[Answer], host: str) -> tuple[Look, 
     return replace(look, servers=servers), {node: found[node] for node in nodes if node in found}
 
 
-def _faults(look: Look, comparisons: Mapping[str, Comparison]) -> list[str]:
+def _faults(look: Look, comparisons: Mapping[str, FileComparison]) -> list[str]:
     """Return what keeps every run from comparing the servers of a host with their files."""
-    unseen = Comparison("its redis.conf is out of reach, as in a container's image")
+    unseen = FileComparison("its redis.conf is out of reach, as in a container's image")
     nodes = (server for server in look.servers if server.pid and server.config_file and not server.is_sentinel)
     faults = [fault for node in nodes if (fault := comparisons.get(node.address, unseen).fault)]
     if None in _are_stale(look, of_silent=False):

@@ -11,13 +11,13 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from ....module_utils._host.comparison import UNSAVED, is_of_user
+from ....module_utils._host.pending_or_unsaved import UNSAVED, is_of_user
 from ....module_utils._host.directives import USER
 from ....module_utils._model.no_log import is_masked
 from ....module_utils._model.usage import Usage
 from ..._common.results import Result
 from ..kinds import Kind
-from ..pending_edits import Answer, Comparison
+from ..file_answers import Answer, FileComparison
 from .groups import MasterGroup, Node
 from .harms import NO_PASSWORD, SETTINGS, Harm, NodeRestart, Values, advice, causes, harms_of, passwords_of, unwaived
 
@@ -44,9 +44,9 @@ class Observed:
     def answer_of(self, node: Node) -> Answer | None:
         return next((answer for answer in self.answers if node.address in answer.comparisons), None)
 
-    def comparison(self, node: Node) -> Comparison:
+    def comparison(self, node: Node) -> FileComparison:
         answer = self.answer_of(node)
-        return answer.comparisons[node.address] if answer else Comparison()
+        return answer.comparisons[node.address] if answer else FileComparison()
 
     def values(self, address: str) -> Values:
         values: Values = self.running.get(address, {}).get("values", {})

@@ -14,7 +14,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from ....module_utils._host.comparison import UNKNOWN, UNSAVED
+from ....module_utils._host.pending_or_unsaved import UNKNOWN, UNSAVED
 from ....module_utils._host.directives import USER
 from ....module_utils._input.secrets import printable
 from ....module_utils._model.abridged import abridged, grouped
@@ -25,8 +25,8 @@ from ....module_utils._model.usage import Usage, has_no_effect, proof_of_harm
 from ..._common.host_match import host_part
 from ..._records.health import Health
 from ..._records.parser import parse
-from ..differences import HOW_TO_SAVE_A_USER, as_typed, described
-from ..pending_edits import Difference
+from ..difference_text import HOW_TO_SAVE_A_USER, as_typed, described
+from ..file_answers import FileDifference
 from .losses import PERSISTENCE, Change
 
 Values = Mapping[str, str]
@@ -47,7 +47,7 @@ class NodeRestart:
 
     host: str
     address: str
-    differences: Sequence[Difference]
+    differences: Sequence[FileDifference]
     before: Values
     after: Values
     master: Values
@@ -123,12 +123,12 @@ def passwords_of(login: str) -> set[str]:
     return set(passwords.split()) if state == "on" else set()
 
 
-def _cause(restart: NodeRestart, difference: Difference, consequence: str) -> str:
+def _cause(restart: NodeRestart, difference: FileDifference, consequence: str) -> str:
     verb = "the restart has changed" if restart.is_done else "a restart would change"
     return f"{verb} {described(difference)}: {consequence}"
 
 
-def _of_setting(restart: NodeRestart, difference: Difference) -> Iterator[Harm]:
+def _of_setting(restart: NodeRestart, difference: FileDifference) -> Iterator[Harm]:
     name = difference.name
     if not (difference.runs and difference.saved):
         return
@@ -153,7 +153,7 @@ def _ways_to_save(values: Values) -> dict[str, tuple[str, ...]]:
     return {row.kind: () if values.get(row.kind) in ("", "no") else (row.kind,) for row in PERSISTENCE}
 
 
-def _of_memory(restart: NodeRestart, difference: Difference) -> str:
+def _of_memory(restart: NodeRestart, difference: FileDifference) -> str:
     """Return the consequence of losing a setting about memory; empty if the loss is harmless."""
     name, master, after = difference.name, restart.master, restart.after
     knows_limits = master.get("maxmemory", "").isdecimal() and after.get("maxmemory", "").isdecimal()
@@ -212,7 +212,7 @@ def _further_proof(restart: NodeRestart, name: str) -> str:
     return ""
 
 
-def _of_login(restart: NodeRestart, difference: Difference) -> Iterator[Harm]:
+def _of_login(restart: NodeRestart, difference: FileDifference) -> Iterator[Harm]:
     user = difference.name.removeprefix(USER)
     logins = [values.get(difference.name, "") for values in (restart.master, restart.before, restart.after)]
     if any(map(is_masked, logins)) or f"{USER}default" not in restart.after:
@@ -239,7 +239,7 @@ def _of_login(restart: NodeRestart, difference: Difference) -> Iterator[Harm]:
         yield Harm(restart.host, cause, (USERS,), remedy=_how_to_save_users(restart))
 
 
-def _of_possibly_revoked_user(restart: NodeRestart, difference: Difference) -> Iterator[Harm]:
+def _of_possibly_revoked_user(restart: NodeRestart, difference: FileDifference) -> Iterator[Harm]:
     """Without a note, a user that only the file has is most likely new, unless the node shows that one was revoked."""
     on_master, before, after = (
         values.get(difference.name, "") for values in (restart.master, restart.before, restart.after)

@@ -19,7 +19,7 @@ from typing import Callable, NamedTuple
 
 from ....module_utils._model.abridged import abridged
 from ....module_utils._model.failover_commands import FAILOVER_COMMANDS
-from ..pending_edits import Answer
+from ..file_answers import Answer
 from .groups import Node
 
 

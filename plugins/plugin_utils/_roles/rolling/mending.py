@@ -17,7 +17,7 @@ from typing import Any
 from ..._common.results import Result
 from ..._records.health import Topology
 from ..._records.parser import parse
-from ..pending_edits import NO_MASTER, Hosts, NodeFile, failures
+from ..file_answers import NO_MASTER, Hosts, NodeFile, failures
 from .overwritten import left_overwritten, not_saved, save_again, saved_again, to_save
 from .saved_roles import WrongRole, corrected, left_wrong, to_correct
 

@@ -20,7 +20,7 @@ from ..._records.health import MasterView
 from ..._records.move import Move, completed, intent, read_moves
 from ..._records.parser import parse
 from ..window import concerned
-from .edits import Edits, files_of, with_mounts
+from .reachable_files import Edits, files_of, with_mounts
 from .groups import read_groups
 from .state_file import Record, read_record
 

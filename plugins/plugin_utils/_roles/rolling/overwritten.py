@@ -18,7 +18,7 @@ from ....module_utils._model.abridged import abridged, grouped
 from ..._common.results import Result
 from ..._records.parser import parse
 from ..._records.task import TaskResult
-from ..pending_edits import Answer, Hosts, NodeFile
+from ..file_answers import Answer, Hosts, NodeFile
 
 _WHAT_IT_LACKS = "which lacks the Sentinel's id, or its current master or epoch"
 

@@ -24,13 +24,13 @@ from ..._common.results import OF_A_SWITCHOVER, Result
 from ..._records.health import Health
 from ..._records.parser import parse
 from ..checks import CURED_BY_A_MOVE
-from ..differences import erased_sentinel_edits, ignored_passwords, restart_lines
+from ..difference_text import erased_sentinel_edits, ignored_passwords, restart_lines
 from ..kinds import READY_MADE, kind_of
-from ..pending_edits import Answer, Difference, NodeFile
+from ..file_answers import Answer, FileDifference, NodeFile
 from .blocked_replicas import Repair, hidden_losses, plan_repairs, read_blockers, reopen_hosts
 from .config_set import NodeEdits, edit_lines, edit_summary, edits_without_restart
 from .due import idle_lines, lasting_doubts, with_due_hosts
-from .edits import (
+from .reachable_files import (
     Mount,
     files_of,
     find_mounts,
@@ -41,7 +41,7 @@ from .edits import (
     unsaved_role_warnings,
     with_mounts,
 )
-from .erased import possibly_erased
+from .sentinel_edits import possibly_erased
 from .forecast import BROKEN_CONFIG, Forecast, Observed, Turns, checks_start, forecast, touched_nodes
 from .groups import MasterGroup, Node, RefusalError, Sentinel, cordoned_hosts, read_groups, with_stopped_sentinels
 from .harms import usage_by_master
@@ -172,7 +172,7 @@ class _Start:
     is_resumed: bool
     repairs: list[Repair]
     lines: list[str]
-    edits: Mapping[str, tuple[Difference, ...]]
+    edits: Mapping[str, tuple[FileDifference, ...]]
 
     @functools.cached_property
     def left(self) -> list[str]:

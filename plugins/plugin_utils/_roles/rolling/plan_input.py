@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from ..._common.results import Result
 from ..._records.health import Health, MasterView
 from ..._records.parser import Names
-from ..pending_edits import Answer
+from ..file_answers import Answer
 from .look import Look
 
 

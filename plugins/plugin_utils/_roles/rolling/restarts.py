@@ -17,8 +17,8 @@ from ....module_utils._model.usage import Usage
 from ..._common.results import Result
 from ..._records.health import Health
 from ..kinds import kind_of
-from ..pending_edits import start_faults
-from .edits import files_of
+from ..file_answers import start_faults
+from .reachable_files import files_of
 from .forecast import Observed, Turns, checks_start, forecast, touched_nodes
 from .groups import MasterGroup, Node
 from .harms import Harm, NodeRestart, advice, causes, harms_of, unwaived, usage_by_master

@@ -14,8 +14,8 @@ from dataclasses import dataclass, replace
 from ....module_utils._input.secrets import printable
 from ....module_utils._model.abridged import abridged, grouped
 from ..._common.host_match import host_of
-from ..pending_edits import NO_MASTER, Answer, NodeFile
-from .edits import files_of
+from ..file_answers import NO_MASTER, Answer, NodeFile
+from .reachable_files import files_of
 from .groups import MasterGroup, Node
 
 _HARM = "would restart the node in another role than it has"

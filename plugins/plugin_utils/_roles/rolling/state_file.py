@@ -20,7 +20,7 @@ from ..._common.host_match import LookUp, host_of, host_part, resolved_hosts
 from ..._common.results import Result
 from ..._records.move import Move, read_move
 from ..._records.parser import parse
-from ..pending_edits import Answer, Difference
+from ..file_answers import Answer, FileDifference
 from .groups import MasterGroup, RefusalError
 from .look import Look
 from .losses import Stock
@@ -156,7 +156,7 @@ class Record:
 
     # What the restarts change.
     before: Stock = field(default_factory=Stock)
-    differences: Mapping[str, tuple[Difference, ...]] = field(default_factory=dict)
+    differences: Mapping[str, tuple[FileDifference, ...]] = field(default_factory=dict)
     erased: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     settings: Mapping[str, Result] = field(default_factory=dict)
 
@@ -241,7 +241,7 @@ def _as_json(value: Any) -> Any:
         return {key: _as_json(part) for key, part in value.items()}
     if isinstance(value, Move):
         return value.as_result()
-    if isinstance(value, (Outcome, Difference)):
+    if isinstance(value, (Outcome, FileDifference)):
         return asdict(value)
     return value
 

@@ -14,7 +14,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any, Callable
 
 from ..._common.results import Result
-from . import comparisons, copies, erased, restarts, stop, switchovers, waits
+from . import before_and_after, copies, sentinel_edits, restarts, stop, switchovers, waits
 from .groups import RefusalError
 from .state_file import explain
 from .turn import StopError, Turn
@@ -33,13 +33,13 @@ STEPS: Mapping[str, Callable[[Turn], None]] = {
     "watch": waits.start_watcher,
     "verify": waits.verify,
     "verify_again": waits.verify_again,
-    "prove": comparisons.prove,
-    "restore_sentinel_edits": erased.restore_sentinel_edits,
-    "check_folders": comparisons.check_folders,
-    "check_takeover": comparisons.check_takeover,
+    "prove": before_and_after.prove,
+    "restore_sentinel_edits": sentinel_edits.restore_sentinel_edits,
+    "check_folders": before_and_after.check_folders,
+    "check_takeover": before_and_after.check_takeover,
     "copy_to_uncordon": copies.copy_to_uncordon,
     "uncordon": switchovers.uncordon,
-    "release": comparisons.release,
+    "release": before_and_after.release,
 }
 """The name of a step in the role's tasks -> its function."""
 BEFORE_THE_MAINTENANCE = ("check", "copy_to_drain", "put_back_with_role", "wait_for_aof")
@@ -62,7 +62,7 @@ class Steps(Turn):
         except StopError:
             if step in ("verify", "verify_again"):
                 # The run does not get to ``prove``, but its summary must tell of a master that has restarted.
-                comparisons.note_restarts(self, self.topology())
+                before_and_after.note_restarts(self, self.topology())
             raise
         except RefusalError as refusal:
             self.stop_if("look", explain(refusal, self.batch.state_path))

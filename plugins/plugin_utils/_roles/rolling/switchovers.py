@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
-from ....module_utils._host.comparison import PENDING, UNKNOWN, is_of_user
+from ....module_utils._host.pending_or_unsaved import PENDING, UNKNOWN, is_of_user
 from ....module_utils._host.directives import RULES, USER
 from ..._common.results import Result
 from ..._records.health import Health, Topology
@@ -20,7 +20,7 @@ from ..._records.move import Move, read_move
 from ..._records.parser import parse
 from ..._records.switchover import Drain
 from .batch import plan_takedown
-from .comparisons import take_stock
+from .before_and_after import take_stock
 from .moves import finishing_drains, with_results
 from .obstacles import too_late
 from .state_file import Record

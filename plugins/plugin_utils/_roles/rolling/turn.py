@@ -17,7 +17,7 @@ from ..._records.health import Health, Topology
 from ..._records.move import Move
 from ..._records.parser import parse
 from ..._records.task import TaskResult
-from ..pending_edits import Hosts
+from ..file_answers import Hosts
 from .batch import Batch, Takedown
 from .groups import MasterGroup, Node
 from .held import Held

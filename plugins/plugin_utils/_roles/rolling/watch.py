@@ -13,7 +13,7 @@ from typing import Any
 
 from ....module_utils._model.refusals import REFUSED_CLIENTS
 from ..._common.results import Result
-from .edits import Edits
+from .reachable_files import Edits
 from .groups import Node
 
 _LINES = {

@@ -14,7 +14,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.membersh
     check_duplicate_addresses,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.sentinels import check_sentinels_agree
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.takeover.comparison import compare
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.takeover.replica_comparison import compare
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.condition import Condition
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.profile import Profile

@@ -15,7 +15,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.blockers
     list_skipped_writes,
 )
 from unit.builders import R, replica_node, snapshot_with
-from unit.plugins.module_utils._checks.takeover.test_comparison import WITH_USER, WITHOUT_USER, deployment
+from unit.plugins.module_utils._checks.takeover.test_replica_comparison import WITH_USER, WITHOUT_USER, deployment
 
 
 def errors(seen, find=list_promotion_blockers):

@@ -13,7 +13,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies i
     parse_replica_entries,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView, Snapshot
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.comparison import Comparison, Difference
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.key_comparison import KeyComparison, KeyDifference
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.evidence import Compared, Evidence
 from unit.plugins.module_utils._recover.test_choice import PROMOTED, A
 
@@ -45,9 +45,9 @@ def scene(*nodes, reports=A, lists=(), epoch=0, failing_over=False, keys=(), com
         master = parse_master_entry(entry)
         sentinels = (SentinelView(Address(A.host, 26379), master=master, current=reports, replicas=replicas),)
     pairs = zip(nodes[1:], keys, strict=False)
-    differences = {(nodes[0].address, other.address): Difference(**counts) for other, counts in pairs}
+    differences = {(nodes[0].address, other.address): KeyDifference(**counts) for other, counts in pairs}
     read = {node.address: node for node in nodes[: len(keys) + 1] if keys}
-    compared = Compared(Comparison(tuple(read), differences, is_complete=complete), read)
+    compared = Compared(KeyComparison(tuple(read), differences, is_complete=complete), read)
     return Evidence(Snapshot("mymaster", sentinels, nodes), nodes, compared, own_holds=frozenset(own_holds))
 
 

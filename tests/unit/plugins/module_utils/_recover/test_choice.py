@@ -20,7 +20,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.choice 
     evaluate_candidate,
     given_up,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.comparison import Comparison, Difference
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.key_comparison import KeyComparison, KeyDifference
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.evidence import Compared, Evidence
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.node_history import is_unwritten
 
@@ -56,7 +56,7 @@ def evidence(*nodes):
 
 
 def compared(one, other, **counts):
-    comparison = Comparison((A, B), {(one.address, other.address): Difference(**counts)}, is_complete=True)
+    comparison = KeyComparison((A, B), {(one.address, other.address): KeyDifference(**counts)}, is_complete=True)
     return Compared(comparison, {one.address: one, other.address: other})
 
 

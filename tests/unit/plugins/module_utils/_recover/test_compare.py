@@ -15,9 +15,9 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ReplyError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.compare import compare
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.compare_scripts import MISSING, SCAN, verdict
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.comparison import (
-    Comparison,
-    Difference,
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.key_comparison import (
+    KeyComparison,
+    KeyDifference,
     comparison_lines,
 )
 from unit.scripted import ScriptedFleet
@@ -60,14 +60,14 @@ def keys(start: int, end: int) -> dict[str, str]:
     return {f"k{number}": "value" for number in range(start, end)}
 
 
-def compared(*nodes: Node | None, budget_s: float = 10) -> Comparison:
+def compared(*nodes: Node | None, budget_s: float = 10) -> KeyComparison:
     servers: dict[Address, Any] = dict(zip((A, B, C), nodes, strict=False))
     return compare(ScriptedFleet((), servers), Ticking(), list(servers), budget_s)
 
 
 def test_comparison_counts_extra_keys_and_does_not_treat_superset_as_equal() -> None:
     found = compared(Node(keys(0, 12)), Node(keys(0, 20)), Node(keys(0, 12)))
-    assert (found.between(A, B), found.between(B, A)) == (Difference(0, 8, 0, 12), Difference(8, 0, 0, 12))
+    assert (found.between(A, B), found.between(B, A)) == (KeyDifference(0, 8, 0, 12), KeyDifference(8, 0, 0, 12))
     assert [pair["equal"] for pair in found.as_result()["pairs"]] == [False, True, False]
     assert len(comparison_lines(found.as_result())) == 3
 
@@ -101,7 +101,7 @@ def test_rdb_save_during_comparison_does_not_prevent_proof_of_equality() -> None
 )
 def test_comparison_skips_unreadable_node_and_compares_remaining_nodes(node: Node | None) -> None:
     found = compared(node, Node(keys(0, 9)), Node(keys(1, 9)))
-    assert (list(found.unread), found.between(A, B), found.between(B, C)) == ([A], None, Difference(1, 0, 0, 8))
+    assert (list(found.unread), found.between(A, B), found.between(B, C)) == ([A], None, KeyDifference(1, 0, 0, 8))
     assert "private" not in str(found.as_result())
     assert not compared(node, Node({})).proves_equal(A, B)
 

@@ -16,7 +16,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.redis_ha.sentinel.plugins.action.failover import ActionModule
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.host_files import _ANY_PYTHON, HostFiles
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.own_files import OwnFiles
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.pending_edits import NodeFile
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.file_answers import NodeFile
 from unit.actions import Started
 from unit.inventory import UNDEFINED, NoTemplates, site
 

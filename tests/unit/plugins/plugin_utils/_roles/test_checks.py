@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.config_files import FAILING_STARTS
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.takeover.comparison import ASPECTS
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.takeover.replica_comparison import ASPECTS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.checks import REPEATED_BY_A_MOVE, precheck
 
 

@@ -20,7 +20,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.health 
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import Move
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move_back import plan_failback
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.pending_edits import Answer, script_arguments
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.file_answers import Answer, script_arguments
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.batch import (
     Batch,
     Takedown,

@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.changes import planned_changes
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import table
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.pending_edits import Answer, Difference, NodeFile
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.file_answers import Answer, FileDifference, NodeFile
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.changed_settings import (
     changed_settings,
     sentences,
@@ -53,7 +53,7 @@ from unit.plugins.plugin_utils._roles.test_rolling_if_needed import BOTH, CURREN
     ],
 )
 def test_only_a_listed_setting_in_its_harmless_direction_needs_no_restart(name, runs, saved, restarts):
-    assert needs_restart(Difference(name, "pending", runs, saved)) == restarts
+    assert needs_restart(FileDifference(name, "pending", runs, saved)) == restarts
 
 
 def edited(*kinds, **more):
@@ -90,7 +90,7 @@ def test_any_doubt_restarts_as_before(found):
 
 def test_edited_line_whose_setting_was_also_changed_at_run_time_needs_no_restart_unless_it_drops_a_limit():
     assert planned("unknown", has_command_line=True)["lines"] == edited()["lines"]
-    assert [needs_restart(Difference("maxmemory", "unknown", "150", saved)) for saved in ("200", "0")] == [False, True]
+    assert [needs_restart(FileDifference("maxmemory", "unknown", "150", saved)) for saved in ("200", "0")] == [False, True]
 
 
 def test_plan_says_that_a_missing_note_makes_it_restart():
@@ -103,8 +103,8 @@ def test_deadline_applies_and_what_only_a_restart_needs_does_not():
 
 
 EDITS = (
-    Difference("busy-reply-threshold", "pending", "5", "6"),
-    Difference("client-output-buffer-limit pubsub", "pending", "0 0 0", "9 0 0"),
+    FileDifference("busy-reply-threshold", "pending", "5", "6"),
+    FileDifference("client-output-buffer-limit pubsub", "pending", "0 0 0", "9 0 0"),
 )
 NODES = [
     NodeEdits(NodeFile(host, FILE, 1, address=node), EDITS)
@@ -167,7 +167,7 @@ def test_changed_settings_have_no_secret_and_only_what_the_node_runs():
         ("save", "60 1", '""'),
         ("user a", "1 password", "1 password"),
     ]
-    differences = {MASTER: [Difference(name, "pending", runs, saved) for name, runs, saved in rows], REPLICA: []}
+    differences = {MASTER: [FileDifference(name, "pending", runs, saved) for name, runs, saved in rows], REPLICA: []}
     values = {"masterauth": "#hash", "hz": "30", "timeout": "0", "save": "", "user a": "on #hash"}
     settings = changed_settings(differences, {MASTER: {"values": values}})
     assert sentences(settings, has_restarted=True) == [

@@ -9,11 +9,11 @@ from dataclasses import asdict
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.pending_edits import Comparison, NodeFile
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.file_answers import FileComparison, NodeFile
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.mending import mend
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window
 from unit.plugins.plugin_utils._roles.test_rolling import Visit, at, differing, with_files
-from unit.plugins.plugin_utils._roles.test_rolling_erased import EDIT
+from unit.plugins.plugin_utils._roles.test_rolling_sentinel_edits import EDIT
 from unit.plugins.plugin_utils._roles.test_rolling_if_needed import FILE, MASTER, REPLICA, planned
 from unit.plugins.plugin_utils._roles.test_rolling_readiness import NODE
 
@@ -43,10 +43,10 @@ def test_plan_of_a_real_run_leaves_a_file_that_it_corrects_to_the_summary():
 @pytest.mark.parametrize(
     ("after", "order", "note", "is_refused"),
     [
-        (Comparison(), ["redis-1"], "The Sentinel has saved that file again", False),
-        (Comparison(is_overwritten=True), [], "has not mended it: the file has not changed", False),
-        (Comparison("python3 is missing"), [], "has not mended it: python3 is missing", False),
-        (Comparison(is_overwritten=True), ["redis-1"], "", True),
+        (FileComparison(), ["redis-1"], "The Sentinel has saved that file again", False),
+        (FileComparison(is_overwritten=True), [], "has not mended it: the file has not changed", False),
+        (FileComparison("python3 is missing"), [], "has not mended it: python3 is missing", False),
+        (FileComparison(is_overwritten=True), ["redis-1"], "", True),
     ],
 )
 def test_sentinel_that_has_not_saved_its_file_is_not_restarted(after, order, note, is_refused):

@@ -8,8 +8,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.difference import Weight
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.takeover.comparison import compare
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.replica_difference import Weight
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.takeover.replica_comparison import compare
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.profile import profile_of
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.blockers import list_promotion_blockers
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine

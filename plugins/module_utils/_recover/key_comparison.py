@@ -16,7 +16,7 @@ from .._model.address import Address
 
 
 @dataclass(frozen=True)
-class Difference:
+class KeyDifference:
     """How many keys of two nodes are equal, differ, or exist on one only.
 
     A key that is about to expire may be counted twice.
@@ -38,7 +38,7 @@ class Difference:
 
 
 @dataclass(frozen=True)
-class Comparison:
+class KeyComparison:
     """The result of comparing the keys of several nodes, pair by pair.
 
     Attributes:
@@ -51,13 +51,13 @@ class Comparison:
     """
 
     nodes: tuple[Address, ...] = ()
-    differences: Mapping[tuple[Address, Address], Difference] = field(default_factory=dict)
+    differences: Mapping[tuple[Address, Address], KeyDifference] = field(default_factory=dict)
     is_complete: bool = False
     covered_percent: int = 0
     unread: Mapping[Address, str] = field(default_factory=dict)
     changed: frozenset[Address] = frozenset()
 
-    def between(self, here: Address, there: Address) -> Difference | None:
+    def between(self, here: Address, there: Address) -> KeyDifference | None:
         """Return the counts of equal and differing keys for two nodes, or ``None`` if either was not read."""
         if mirrored := self.differences.get((there, here)):
             return replace(mirrored, only_here=mirrored.only_there, only_there=mirrored.only_here)
@@ -66,7 +66,7 @@ class Comparison:
     def proves_equal(self, here: Address, there: Address) -> bool:
         """Return whether all keys of two nodes were read and are equal, and neither node changed meanwhile."""
         found = self.between(here, there)
-        is_alike = found is not None and found == Difference(same=found.same)
+        is_alike = found is not None and found == KeyDifference(same=found.same)
         return is_alike and self.is_complete and self.changed.isdisjoint((here, there))
 
     def as_result(self) -> dict[str, Any]:

@@ -16,7 +16,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Protocol
 
-from ...module_utils._host.comparison import OVERRIDDEN
+from ...module_utils._host.pending_or_unsaved import OVERRIDDEN
 from ...module_utils._host.node_files import CHECK_START
 from ...module_utils._input.secrets import printable
 from .._common.results import NOT_KNOWN_WHY, Result
@@ -80,8 +80,8 @@ class Files:
 
 
 @dataclass(frozen=True)
-class Difference:
-    """A setting that a restart would change. module_utils/_host/comparison.py has the fields and the kinds."""
+class FileDifference:
+    """A setting that a restart would change. module_utils/_host/pending_or_unsaved.py has the fields and the kinds."""
 
     name: str
     kind: str
@@ -90,7 +90,7 @@ class Difference:
 
 
 @dataclass(frozen=True)
-class Comparison:
+class FileComparison:
     """How a server differs from its files.
 
     Attributes:
@@ -114,7 +114,7 @@ class Comparison:
 
     fault: str = ""
     is_sentinel: bool = False
-    differences: tuple[Difference, ...] = ()
+    differences: tuple[FileDifference, ...] = ()
     new_values: Mapping[str, str] = field(default_factory=dict)
     new_master_login: Mapping[str, str] = field(default_factory=dict)
     save_line: str = ""
@@ -156,7 +156,7 @@ class Answer:
     stderr: str
     msg: Message
     has_own_tasks: bool = False
-    comparisons: Mapping[str, Comparison] = field(default_factory=dict)
+    comparisons: Mapping[str, FileComparison] = field(default_factory=dict)
 
     @functools.cached_property
     def files(self) -> Files:
@@ -171,8 +171,8 @@ class Answer:
         """Return whether both the run and the node may replace a file."""
         return path in self.files.kept and path not in self.files.read_only
 
-    def comparison(self, file: NodeFile) -> Comparison:
-        return self.comparisons.get(file.address, Comparison())
+    def comparison(self, file: NodeFile) -> FileComparison:
+        return self.comparisons.get(file.address, FileComparison())
 
     @property
     def failure(self) -> str:
@@ -194,7 +194,7 @@ class Hosts(Protocol):
 
     def compare(
         self, files: Iterable[NodeFile], running: Result, writes_note: bool, *, action: str
-    ) -> dict[str, Comparison]:
+    ) -> dict[str, FileComparison]:
         """Do an action of _host/node_files.py for each file, and return the answers by address."""
 
     def run_script(self, actions: Mapping[NodeFile, str]) -> list[Answer]:

@@ -11,10 +11,10 @@ from typing import Any
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.context import CheckContext
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.difference import Weight
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.replica_difference import Weight
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.registry import CHECKS
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.takeover.comparison import (
-    Comparison,
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.takeover.replica_comparison import (
+    ReplicaComparison,
     compare,
     foresee_failback,
 )
@@ -74,7 +74,7 @@ def deployment(master: Node, first: Node, second: Node | None = None, **changes:
     return snapshot(nodes=[told(master_node(), **master), *others], **changes)
 
 
-def compared(master: Node, replica: Node) -> Comparison:
+def compared(master: Node, replica: Node) -> ReplicaComparison:
     return compare(deployment(master, replica), R)
 
 
@@ -417,7 +417,7 @@ def test_replica_with_differences_ranks_above_unreachable_replica() -> None:
 
 def test_comparison_is_skipped_when_master_is_down() -> None:
     down = views(master=master_entry(flags=frozenset({"master", "s_down", "o_down"})))
-    assert compare(deployment(WITH_USER, WITHOUT_USER, sentinels=down), R) == Comparison(R)
+    assert compare(deployment(WITH_USER, WITHOUT_USER, sentinels=down), R) == ReplicaComparison(R)
 
 
 def test_pre_check_and_switchover_fail_on_same_single_waivable_check() -> None:

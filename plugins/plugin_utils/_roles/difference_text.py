@@ -12,10 +12,10 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from ...module_utils._host.comparison import OVERRIDDEN, PENDING, UNKNOWN, UNSAVED, is_of_user
+from ...module_utils._host.pending_or_unsaved import OVERRIDDEN, PENDING, UNKNOWN, UNSAVED, is_of_user
 from ...module_utils._input.secrets import printable
 from ...module_utils._model.abridged import abridged, grouped
-from .pending_edits import Answer, Comparison, Difference
+from .file_answers import Answer, FileComparison, FileDifference
 
 HOW_TO_SAVE_A_USER = "A user's line from ACL LIST must replace its old line, and belongs in the aclfile if there is one"
 """A node does not start with two lines for one user, or with users in both files."""
@@ -37,7 +37,7 @@ def as_typed(name: str, value: str) -> str:
     return " ".join(map(with_unit, value.split()))
 
 
-def described(difference: Difference) -> str:
+def described(difference: FileDifference) -> str:
     """Return a difference as in ``maxmemory 1gb -> 2gb (unsaved)``. Of a secret, it has only the name."""
     name = difference.name
     runs, saved = as_typed(name, difference.runs), as_typed(name, difference.saved) or "its default"
@@ -45,15 +45,15 @@ def described(difference: Difference) -> str:
     return printable(change) + _KINDS.get(difference.kind, "")
 
 
-def listed(differences: Iterable[Difference]) -> str:
+def listed(differences: Iterable[FileDifference]) -> str:
     return abridged(dict.fromkeys(map(described, differences)), _MOST_NAMED)
 
 
-def _of_users(differences: Iterable[Difference]) -> str:
+def _of_users(differences: Iterable[FileDifference]) -> str:
     return f". {HOW_TO_SAVE_A_USER}" if any(is_of_user(difference.name) for difference in differences) else ""
 
 
-def restart_lines(answers: Iterable[Answer], applied: Mapping[str, Collection[Difference]]) -> list[str]:
+def restart_lines(answers: Iterable[Answer], applied: Mapping[str, Collection[FileDifference]]) -> list[str]:
     """Return the lines of a plan that say what a restart will change. Hosts that are alike share a line.
 
     ``applied`` has the edits of each node that need no restart.
@@ -68,7 +68,7 @@ def restart_lines(answers: Iterable[Answer], applied: Mapping[str, Collection[Di
     return [f"{abridged(hosts)}: {line}" for line, hosts in grouped(said).items()]
 
 
-def _of_host(comparisons: Sequence[Comparison]) -> Iterator[str]:
+def _of_host(comparisons: Sequence[FileComparison]) -> Iterator[str]:
     found = [difference for comparison in comparisons for difference in comparison.differences]
     if changed := [difference for difference in found if difference.kind != OVERRIDDEN]:
         is_sure = all(
@@ -110,7 +110,7 @@ def erased_sentinel_edits(answers: Iterable[Answer]) -> Iterator[str]:
             yield f"{answer.item.host}: the next switchover or failover erases {listed(edits)} from sentinel.conf. Use SENTINEL SET"
 
 
-def only_in_memory(file: str, comparison: Comparison) -> Iterator[str]:
+def only_in_memory(file: str, comparison: FileComparison) -> Iterator[str]:
     """Warn of the running values that a restart will drop, after a switchover that has not saved them."""
     if comparison.fault:
         yield f"the run has saved no value from CONFIG SET or ACL SETUSER in {file}, and cannot name any, because {comparison.fault}"

@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 from typing import Any, Callable
 
 from ....module_utils._model.abridged import abridged, grouped
-from ..pending_edits import Answer, NodeFile
+from ..file_answers import Answer, NodeFile
 from .groups import MasterGroup, Node
 from .look import Look
 

@@ -19,8 +19,8 @@ from ..._common.results import Result
 from ..._records.parser import parse
 from ..._records.task import TaskResult
 from ..kinds import kind_of
-from ..pending_edits import Answer, NodeFile
-from .edits import sentinel_files
+from ..file_answers import Answer, NodeFile
+from .reachable_files import sentinel_files
 from .groups import MasterGroup
 from .overwritten import not_saved, overwritten_files, save_again, saved_again
 from .turn import Turn

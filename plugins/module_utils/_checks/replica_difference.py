@@ -37,7 +37,7 @@ class Weight(IntEnum):
     """The replica lacks data, or would lose some. It is promoted only with ``accept_loss``."""
 
 
-class Difference(NamedTuple):
+class ReplicaDifference(NamedTuple):
     """One way in which a replica differs from its master.
 
     ``check`` names the check that reports it. ``remedy`` applies to the replica unless it names another node.
@@ -96,12 +96,12 @@ def shown(text: str) -> str:
     return (printable + "..." if len(text) > MAX_TEXT_LENGTH else printable) or '""'
 
 
-def described(differences: Sequence[Difference]) -> str:
+def described(differences: Sequence[ReplicaDifference]) -> str:
     """List the first few differences for use in a message."""
     return abridged(differences, MAX_NAMED, "; ")
 
 
-def as_check(replica: Address, differences: Sequence[Difference], status: Status, override: str = "") -> Check:
+def as_check(replica: Address, differences: Sequence[ReplicaDifference], status: Status, override: str = "") -> Check:
     """Combine a replica's differences, which all belong to the same check, into one finding.
 
     ``override`` is appended to the remedy, and tells the user how to switch over anyway.

@@ -11,11 +11,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
-from ....module_utils._host.comparison import PENDING
+from ....module_utils._host.pending_or_unsaved import PENDING
 from ....module_utils._model.wording import with_verb
 from ..._records.health import Health, Topology
 from ..._records.parser import parse
-from ..pending_edits import Answer
+from ..file_answers import Answer
 from . import servers
 from .blocked_replicas import (
     FIT_REPLICAS,
@@ -27,8 +27,8 @@ from .blocked_replicas import (
     without_priority,
 )
 from .changed_settings import changed_settings
-from .edits import files_of
-from .erased import files_of_sentinels, note_erased
+from .reachable_files import files_of
+from .sentinel_edits import files_of_sentinels, note_erased
 from .groups import MasterGroup
 from .losses import Change, Stock, changes_between, losses, refused_questions, seen_from_hosts, stock_before
 from .restarts import harm_done

@@ -18,7 +18,7 @@ _OF_THE_UNIT = ("daemonize", "supervised")
 """Packages override these on a command line that we may not see, and nobody can set them at run time."""
 
 
-class Difference(NamedTuple):
+class DifferenceRow(NamedTuple):
     """A setting that a restart would change from ``runs`` to ``saved``. Both are empty if they may not be shown."""
 
     name: str
@@ -125,7 +125,7 @@ def _differ_for_sure(saved: Sequence[str], running: Sequence[str]) -> bool:
 
 def compare(
     lines: Sequence[Line], options: Collection[str], node: Node, known: State, rewritten: Sequence[Line] = ()
-) -> List[Difference]:
+) -> List[DifferenceRow]:
     """Return each difference between a node and its files.
 
     Args:
@@ -141,7 +141,7 @@ def compare(
     for name in sorted(names):
         kind = sides.kind(name)
         if kind:
-            found.append(Difference(name, kind, *shown(name, node.values.get(name), sides.saved.get(name))))
+            found.append(DifferenceRow(name, kind, *shown(name, node.values.get(name), sides.saved.get(name))))
     return found
 
 
@@ -213,7 +213,7 @@ class _Sides:
 
 
 def learned(
-    known: State, now: State, saved: Values, node: Node, found: Sequence[Difference], is_rewritten: bool
+    known: State, now: State, saved: Values, node: Node, found: Sequence[DifferenceRow], is_rewritten: bool
 ) -> State:
     """Return the last known state after a comparison that has ``found`` these differences.
 
@@ -236,7 +236,7 @@ def learned(
     return State(now.salt, settings, users, not was_whole, known.knows_renames, wordings)
 
 
-def _proven_wordings(known: State, now: State, saved: Values, node: Node, found: Sequence[Difference]) -> Set[str]:
+def _proven_wordings(known: State, now: State, saved: Values, node: Node, found: Sequence[DifferenceRow]) -> Set[str]:
     """Return the wordings of the lines that give their running values, although the node does not show that.
 
     Later a rewrite may put the node's wording into the file, and a template this one again. Neither is an edit.
@@ -282,7 +282,7 @@ def _has_unseen_line(now: State, saved: Values, node: Node) -> bool:
 
 
 def shown(name: str, *values: Optional[str]) -> List[str]:
-    """Return values of a setting as a ``Difference`` has them."""
+    """Return values of a setting as a ``DifferenceRow`` has them."""
     if name.startswith(USER):
         return [_login(value or "") for value in values]
     if name.startswith(RULES) or any(value.startswith(HASH) or is_masked(value) for value in values if value):

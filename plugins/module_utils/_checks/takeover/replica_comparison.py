@@ -23,7 +23,7 @@ from ..._state.markers import own_priority
 from ..._state.next_commands import instead_of_announcing
 from ..clocks import compare_clocks, early_expiry
 from ..context import CheckContext, once_per_context
-from ..difference import Difference, Pair, Weight, as_check, described
+from ..replica_difference import ReplicaDifference, Pair, Weight, as_check, described
 from ..spec import CheckSpec
 from .commands import compare_commands
 from .data import DATA, compare_data
@@ -46,7 +46,7 @@ class Aspect(NamedTuple):
             check needs no optional permission.
     """
 
-    compare: Callable[[Pair], Iterable[Difference]]
+    compare: Callable[[Pair], Iterable[ReplicaDifference]]
     text: str
     alike: str
     needs: tuple[str, str] | None = None
@@ -90,7 +90,7 @@ ASPECTS = {
 """The ``takeover_*`` checks by name. The name is also the error code if the check blocks a switchover."""
 
 
-class Comparison(NamedTuple):
+class ReplicaComparison(NamedTuple):
     """The result of comparing one replica with the master.
 
     Attributes:
@@ -102,12 +102,12 @@ class Comparison(NamedTuple):
     """
 
     address: Address
-    differences: tuple[Difference, ...] = ()
+    differences: tuple[ReplicaDifference, ...] = ()
     unread: tuple[tuple[str, str], ...] = ()
     made: bool = False
     early_expiry: str = ""
 
-    def at_least(self, weight: Weight) -> list[Difference]:
+    def at_least(self, weight: Weight) -> list[ReplicaDifference]:
         return [difference for difference in self.differences if difference.weight >= weight]
 
     @property
@@ -141,30 +141,30 @@ class Comparison(NamedTuple):
         return [as_check(self.address, rows, CRITICAL, how_to_override(rows)) for rows in by_check(standing)]
 
 
-def by_check(differences: Collection[Difference]) -> list[list[Difference]]:
+def by_check(differences: Collection[ReplicaDifference]) -> list[list[ReplicaDifference]]:
     """Group differences by the ``takeover_*`` check that reports them, omitting empty groups."""
     return [
         rows for name in ASPECTS if (rows := [difference for difference in differences if difference.check == name])
     ]
 
 
-def how_to_override(differences: list[Difference]) -> str:
+def how_to_override(differences: list[ReplicaDifference]) -> str:
     """Tell the user which option allows a switchover despite these critical differences of one check."""
     if differences[0].weight == Weight.LOSS:
         return ACCEPT_LOSS
     return WAIVE.format(check=differences[0].check)
 
 
-def compare(snapshot: Snapshot, address: Address) -> Comparison:
+def compare(snapshot: Snapshot, address: Address) -> ReplicaComparison:
     """Compare a replica with the master.
 
     The comparison is empty if the master is down, because promoting any replica is then better than having no master.
     """
     master, replica = snapshot.node(snapshot.master_address), snapshot.node(address)
     if master is None or replica is None or master.profile is None or replica.profile is None:
-        return Comparison(address)
+        return ReplicaComparison(address)
     if not master.is_master or replica.is_master or snapshot.master_is_down:
-        return Comparison(address)
+        return ReplicaComparison(address)
     return _compare(
         Pair(master, replica, master.profile, replica.profile, instead_of_announcing(snapshot, master.address))
     )
@@ -216,14 +216,14 @@ def _why_one_way(snapshot: Snapshot, old: NodeView, new: NodeView) -> str:
     return f"{old.address} has replica-priority 0" if own_priority(old) == 0 else ""
 
 
-def _compare(pair: Pair) -> Comparison:
+def _compare(pair: Pair) -> ReplicaComparison:
     comparisons = (*(aspect.compare for aspect in ASPECTS.values()), compare_commands, compare_clocks)
     found = sorted((row for find in comparisons for row in find(pair)), key=lambda row: -row.weight)
     # If two comparisons report the same setting, keep the more severe difference.
-    heaviest: dict[str, Difference] = {}
+    heaviest: dict[str, ReplicaDifference] = {}
     for difference in found:
         heaviest.setdefault(difference.setting, difference)
-    return Comparison(pair.replica.address, tuple(heaviest.values()), tuple(_unread(pair)), True, early_expiry(pair))
+    return ReplicaComparison(pair.replica.address, tuple(heaviest.values()), tuple(_unread(pair)), True, early_expiry(pair))
 
 
 def _unread(pair: Pair) -> Iterable[tuple[str, str]]:
@@ -233,7 +233,7 @@ def _unread(pair: Pair) -> Iterable[tuple[str, str]]:
 
 
 @once_per_context
-def _compare_all(context: CheckContext) -> tuple[list[Comparison], list[Check]]:
+def _compare_all(context: CheckContext) -> tuple[list[ReplicaComparison], list[Check]]:
     """Compare the replicas with the master, and return the completed comparisons and their findings.
 
     Only the best eligible replica can get critical findings, so the checks fail only if no replica could take over.
@@ -253,7 +253,7 @@ def _compare_all(context: CheckContext) -> tuple[list[Comparison], list[Check]]:
     return [comparison for comparison in compared.values() if comparison.made], found
 
 
-def _checks(comparison: Comparison, is_best: bool) -> list[Check]:
+def _checks(comparison: ReplicaComparison, is_best: bool) -> list[Check]:
     return [
         as_check(comparison.address, rows, CRITICAL, how_to_override(rows))
         if is_best and rows[0].weight >= Weight.CRITICAL
@@ -262,7 +262,7 @@ def _checks(comparison: Comparison, is_best: bool) -> list[Check]:
     ]
 
 
-def _as_warning(replica: Address, differences: list[Difference]) -> Check:
+def _as_warning(replica: Address, differences: list[ReplicaDifference]) -> Check:
     """No command shows which of two values is the new one, so the remedy must not undo an edit on a finished host."""
     check = as_check(replica, differences, WARNING)
     proviso = "If you are rolling out this change, finish the rollout. Otherwise: "

@@ -9,8 +9,8 @@ import json
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.differences import only_in_memory
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.pending_edits import Answer, Difference
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.difference_text import only_in_memory
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.file_answers import Answer, FileDifference
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.blocked_replicas import (
     Blocker,
     with_edited_users,
@@ -209,6 +209,6 @@ def test_own_play_allows_for_a_command_line_that_it_has_not_seen(is_seen):
     ],
 )
 def test_advice_for_a_user_does_not_undo_an_edit(error, kinds, is_edit):
-    differences = [Difference("hz", "unsaved", "", ""), *(Difference("rules of user ro", it, "", "") for it in kinds)]
+    differences = [FileDifference("hz", "unsaved", "", ""), *(FileDifference("rules of user ro", it, "", "") for it in kinds)]
     remedy = with_edited_users(Blocker(NODE, error, "", "ACL SETUSER"), differences).remedy
     assert ("If you meant it, add takeover_users" in remedy, "ACL SETUSER" in remedy) == (is_edit, not is_edit)

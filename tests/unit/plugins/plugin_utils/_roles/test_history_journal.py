@@ -10,7 +10,7 @@ import json
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import Move, intent
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import Author
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.pending import Pending, recorded_moves
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history_journal import Pending, recorded_moves
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window
 
 SERVERS = ("a:1", "b:1", "c:1")

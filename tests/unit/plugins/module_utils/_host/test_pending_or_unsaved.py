@@ -10,7 +10,7 @@ import json
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._host import left_copy
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.comparison import (
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.pending_or_unsaved import (
     State,
     compare,
     learned,
