@@ -27,8 +27,8 @@ from ..plugin_utils._common.results import DEFERRED, Result
 from ..plugin_utils._guard.selection import SELECTION
 from ..plugin_utils._records.health import Topology
 from ..plugin_utils._records.parser import parse, require_keys
-from ..plugin_utils._roles.kinds import kind_of
 from ..plugin_utils._roles.file_answers import NodeFile, failures, start_faults
+from ..plugin_utils._roles.kinds import kind_of
 from ..plugin_utils._roles.rolling.batch import Batch
 from ..plugin_utils._roles.rolling.config_set import NodeEdits, apply_edits
 from ..plugin_utils._roles.rolling.mending import mend

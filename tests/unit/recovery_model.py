@@ -17,7 +17,10 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind, LinkError, ReplyError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover import triage
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.choice import RecoverRequest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.key_comparison import KeyComparison, KeyDifference
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.key_comparison import (
+    KeyComparison,
+    KeyDifference,
+)
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.main import recover
 from unit.answers import row
 from unit.fake_sentinel import CONVERT_AFTER_S

@@ -16,7 +16,7 @@ from .._model.identity import own_nodes
 from .._model.snapshot import NodeView
 from .._model.wording import joined
 from .context import CheckContext
-from .replica_difference import ReplicaDifference, Pair, Weight
+from .replica_difference import Pair, ReplicaDifference, Weight
 from .spec import CheckSpec
 from .takeover.data import DATA
 

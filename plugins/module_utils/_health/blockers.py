@@ -12,10 +12,10 @@ from dataclasses import asdict
 from typing import Any
 
 from .._checks.context import CheckContext
-from .._checks.replica_difference import Weight, as_check
 from .._checks.min_replicas import too_few_after, would_refuse_writes
-from .._checks.takeover.replica_comparison import compare, foresee_failback
+from .._checks.replica_difference import Weight, as_check
 from .._checks.takeover.data import SKIPPED_WRITES
+from .._checks.takeover.replica_comparison import compare, foresee_failback
 from .._checks.takeover.usage import usage_of
 from .._model.finding import CRITICAL, refusal
 from .._model.hints import ACCEPT_LOSS

@@ -8,8 +8,8 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from typing import Any, Dict, List, Mapping, Set
 
-from .pending_or_unsaved import Agreement, agreement
 from .directives import DISABLED, HASH, USER, Values, fingerprint
+from .pending_or_unsaved import Agreement, agreement
 from .saved_values import OTHER_LINES, Node
 
 RESUME, RENEW, SET_ASIDE = "resume", "renew", "set_aside"

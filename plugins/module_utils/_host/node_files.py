@@ -12,13 +12,13 @@ import os
 import re
 from typing import Any, Dict, List, Mapping, NamedTuple, Optional, Sequence, Tuple
 
-from .pending_or_unsaved import OVERRIDDEN, UNSAVED, DifferenceRow, State, compare, is_of_user, learned, state_of
 from .config import Files, folder_after, last_value, read_files
 from .directives import RULES, USER, Line, Values, fingerprint, login_with, parse, values_of
 from .launch import Launch, find_launch
 from .left_copy import RESUME, SIGNATURE, circumstances, has_same_comments, judge
 from .machine import Machine
 from .note import Note
+from .pending_or_unsaved import OVERRIDDEN, UNSAVED, DifferenceRow, State, compare, is_of_user, learned, state_of
 from .processes import Processes
 from .save_lines import joined_text, with_one_save_line
 from .saved_values import Node, saved_values, sets_default_user, values_after_restart

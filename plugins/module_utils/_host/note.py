@@ -11,9 +11,9 @@ import os
 from typing import Any, Dict, Mapping, Optional, Sequence
 
 from .._model.settings_table import canonical_name
-from .pending_or_unsaved import State, state_of
 from .directives import Values, fingerprint
 from .machine import Machine
+from .pending_or_unsaved import State, state_of
 from .saved_values import Node
 
 NOTE_FORMAT = 1

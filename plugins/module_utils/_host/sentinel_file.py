@@ -14,11 +14,11 @@ import os
 from typing import Any, Dict, List, Mapping, Optional, Sequence
 
 from .._model.defaults import COMMON, SINCE
-from .pending_or_unsaved import PENDING, Agreement, DifferenceRow, agreement
 from .config import last_value, read_files
 from .directives import DISABLED, RULES, USER, Line, Values, fingerprint, login_with, values_of
 from .launch import Launch
 from .machine import Machine
+from .pending_or_unsaved import PENDING, Agreement, DifferenceRow, agreement
 
 _DEFAULTS = {"down-after-milliseconds": "30000", "failover-timeout": "180000", "parallel-syncs": "1"}
 SETTABLE = (*_DEFAULTS, "quorum")

@@ -12,8 +12,8 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import NamedTuple
 
-from .._checks.replica_difference import Weight
 from .._checks.holds import require_no_hold
+from .._checks.replica_difference import Weight
 from .._checks.replication_login import by_certificate
 from .._client.job import Job, refusal_of
 from .._client.logins import try_logins

@@ -12,8 +12,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from .._checks.replica_difference import Weight, described
 from .._checks.persistence import PERSISTENCE
+from .._checks.replica_difference import Weight, described
 from .._checks.takeover.replica_comparison import compare
 from .._client.job import Job
 from .._client.snapshots import with_settings

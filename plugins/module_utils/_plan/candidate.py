@@ -14,9 +14,9 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 
-from .._checks.replica_difference import Weight, as_check, described, shown
 from .._checks.min_replicas import too_few_after
 from .._checks.permissions import check_failover_permitted
+from .._checks.replica_difference import Weight, as_check, described, shown
 from .._checks.replicas import hidden_check, how_to_resolve
 from .._checks.takeover.replica_comparison import ReplicaComparison, compare, foresee_failback
 from .._model.address import Address
@@ -303,7 +303,10 @@ def _is_unsuited(request: Request, other: ReplicaComparison, target: ReplicaComp
 
 
 def _more_harmful(
-    snapshot: Snapshot, target: Eligibility, eligibility: list[Eligibility], compared: Mapping[Address, ReplicaComparison]
+    snapshot: Snapshot,
+    target: Eligibility,
+    eligibility: list[Eligibility],
+    compared: Mapping[Address, ReplicaComparison],
 ) -> tuple[list[Address], list[str]]:
     """Find the replicas that Sentinel could prefer to ``target``, although they would do more harm as the master.
 

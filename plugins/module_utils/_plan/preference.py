@@ -10,8 +10,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from .._checks.replica_difference import Weight, described
 from .._checks.min_replicas import too_few_after
+from .._checks.replica_difference import Weight, described
 from .._checks.takeover.replica_comparison import ReplicaComparison
 from .._model.address import Address
 from .._model.notes import DIFFERS

@@ -13,8 +13,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from .._checks.replica_difference import Weight, described, shown
 from .._checks.min_replicas import too_few_after
+from .._checks.replica_difference import Weight, described, shown
 from .._checks.takeover.replica_comparison import ReplicaComparison, compare
 from .._model.address import Address
 from .._model.finding import Check

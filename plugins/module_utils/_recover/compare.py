@@ -62,7 +62,9 @@ class _KeysUnreadableError(Exception):
         self.reasons = {address: _why_keys_unreadable(error) for address, error in errors.items()}
 
 
-def compare(pool: ConnectionPool, clock: Clock, addresses: Sequence[Address], budget_s: float = BUDGET_S) -> KeyComparison:
+def compare(
+    pool: ConnectionPool, clock: Clock, addresses: Sequence[Address], budget_s: float = BUDGET_S
+) -> KeyComparison:
     """Compare the keys of these nodes, for at most ``budget_s`` seconds.
 
     A node that cannot be read is left out, and is listed in the result's ``unread``.

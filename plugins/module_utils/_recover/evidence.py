@@ -29,8 +29,8 @@ from .._state.node_history import (
 )
 from .._state.node_state import is_loading, key_count, link_down_s
 from .._state.restarted_master import can_key_counts_show_loss, has_data_from_before_restart, is_emptied
-from .key_comparison import KeyComparison, KeyDifference
 from .history import Histories
+from .key_comparison import KeyComparison, KeyDifference
 from .members import follows, follows_itself, has_fully_resynced, is_agreed_master, is_linked, is_loading_full_sync
 from .settings import original_priority, replicas_needed
 

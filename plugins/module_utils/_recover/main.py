@@ -25,8 +25,8 @@ from .._state.node_state import is_loading
 from .advice import Advice
 from .announce import require_sentinel_permissions
 from .choice import Choice, RecoverRequest, evaluate_candidate, harm_of_promoting
-from .key_comparison import comparison_lines
 from .hellos import resets_sentinel, second_rows
+from .key_comparison import comparison_lines
 from .members import is_linked
 from .plan import (
     is_recovery_needed,

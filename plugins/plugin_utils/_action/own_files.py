@@ -29,10 +29,10 @@ from .._records.health import MasterView, NodeRow
 from .._records.parser import parse
 from .._roles.difference_text import only_in_memory
 from .._roles.file_answers import Answer, FileComparison, NodeFile
-from .._roles.rolling.reachable_files import find_mounts
 from .._roles.rolling.groups import read_groups
 from .._roles.rolling.inventory import hosts_found_indirectly
 from .._roles.rolling.look import Look
+from .._roles.rolling.reachable_files import find_mounts
 from .beyond_limit import addresses_of, hosts_of
 from .host_files import HostFiles
 

@@ -235,7 +235,9 @@ class WindowAction(ActionBase):
         ]
         journal = self.history or str(Path(constants.DEFAULT_LOCAL_TMP, "redis_ha_moves"))
         noted = history_journal.Pending(self.run_id, self.author, (), history_journal.this_process(), ())
-        noted = history_journal.load(journal).get(self.run_id, noted).with_results([*intents, *read_moves(results, name)])
+        noted = (
+            history_journal.load(journal).get(self.run_id, noted).with_results([*intents, *read_moves(results, name)])
+        )
         moves = tuple(replace(move, new_master=promoted) for move in noted.moves) if promoted else noted.moves
         noted = replace(noted, moves=moves, servers=tuple(sorted({*noted.servers, *self.servers(moves)})))
         # A rolling maintenance tells of its failback itself.

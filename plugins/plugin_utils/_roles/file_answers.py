@@ -16,8 +16,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Protocol
 
-from ...module_utils._host.pending_or_unsaved import OVERRIDDEN
 from ...module_utils._host.node_files import CHECK_START
+from ...module_utils._host.pending_or_unsaved import OVERRIDDEN
 from ...module_utils._input.secrets import printable
 from .._common.results import NOT_KNOWN_WHY, Result
 from .._records.parser import Message, parse_lines

@@ -12,8 +12,8 @@ import time
 from pathlib import Path
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.pending_or_unsaved import compare, state_of
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.directives import parse
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.pending_or_unsaved import compare, state_of
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.saved_values import Node
 
 from lab import Deployment

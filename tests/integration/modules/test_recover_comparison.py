@@ -15,7 +15,10 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.compare import compare
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.key_comparison import KeyComparison, KeyDifference
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.key_comparison import (
+    KeyComparison,
+    KeyDifference,
+)
 
 from lab import Deployment, Process
 from lab.faults.broken_deployments import point_at_dead_master

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ..replica_difference import ReplicaDifference, Pair, Weight, shown
+from ..replica_difference import Pair, ReplicaDifference, Weight, shown
 from .settings import SETTINGS
 
 

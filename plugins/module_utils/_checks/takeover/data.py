@@ -19,7 +19,7 @@ from ..._model.versions import match_master, skipped_commands
 from ..._model.wording import joined
 from ..._state.eligibility import NEARLY_FULL, NO_EVICTION, outgrows_its_limit, own_memory_bytes
 from ..._state.saving import how_to_save
-from ..replica_difference import ReplicaDifference, Pair, Weight, counter
+from ..replica_difference import Pair, ReplicaDifference, Weight, counter
 from .settings import SETTINGS
 
 DATA = "takeover_data"

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ..replica_difference import ReplicaDifference, Pair, Weight, shown
+from ..replica_difference import Pair, ReplicaDifference, Weight, shown
 
 MODULES = "takeover_modules"
 
@@ -42,7 +42,9 @@ def compare_modules(pair: Pair) -> Iterator[ReplicaDifference]:
                 f"version {shown(modules[name])}" if name in modules else "missing" for modules in (ours, theirs)
             )
             remedy = f"Load the same modules on {pair.replica.address} as on the master (loadmodule)."
-            yield ReplicaDifference(MODULES, weight, f"module {shown(name)}", on_master, on_replica, consequence, remedy)
+            yield ReplicaDifference(
+                MODULES, weight, f"module {shown(name)}", on_master, on_replica, consequence, remedy
+            )
 
 
 def _assess_module(

@@ -23,7 +23,7 @@ from ..._state.markers import own_priority
 from ..._state.next_commands import instead_of_announcing
 from ..clocks import compare_clocks, early_expiry
 from ..context import CheckContext, once_per_context
-from ..replica_difference import ReplicaDifference, Pair, Weight, as_check, described
+from ..replica_difference import Pair, ReplicaDifference, Weight, as_check, described
 from ..spec import CheckSpec
 from .commands import compare_commands
 from .data import DATA, compare_data
@@ -223,7 +223,9 @@ def _compare(pair: Pair) -> ReplicaComparison:
     heaviest: dict[str, ReplicaDifference] = {}
     for difference in found:
         heaviest.setdefault(difference.setting, difference)
-    return ReplicaComparison(pair.replica.address, tuple(heaviest.values()), tuple(_unread(pair)), True, early_expiry(pair))
+    return ReplicaComparison(
+        pair.replica.address, tuple(heaviest.values()), tuple(_unread(pair)), True, early_expiry(pair)
+    )
 
 
 def _unread(pair: Pair) -> Iterable[tuple[str, str]]:

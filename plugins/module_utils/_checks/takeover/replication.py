@@ -13,7 +13,7 @@ from ipaddress import ip_address
 
 from ..._model.snapshot import is_loopback
 from ..._state.saving import how_to_save
-from ..replica_difference import ReplicaDifference, Pair, Weight, shown
+from ..replica_difference import Pair, ReplicaDifference, Weight, shown
 
 REPLICATION = "takeover_replication"
 

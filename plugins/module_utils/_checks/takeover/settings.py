@@ -26,8 +26,8 @@ from ..._model.usage import has_no_effect, proof_of_harm
 from ..._state.eligibility import NEARLY_FULL, NO_EVICTION
 from ..._state.markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
 from ..._state.saving import how_to_save, lacks_config_file
-from ..replica_difference import ReplicaDifference, Pair, Weight, counter, shown
 from ..persistence import PERSISTENCE
+from ..replica_difference import Pair, ReplicaDifference, Weight, counter, shown
 from .usage import usage_of
 
 SETTINGS = "takeover_settings"

@@ -16,7 +16,7 @@ from collections.abc import Iterable, Iterator
 from ..._model.profile import RULES_AS_GIVEN, Profile, User
 from ..._model.snapshot import NodeView, is_loopback
 from ..._state.saving import how_to_save
-from ..replica_difference import ReplicaDifference, Pair, Weight, shown
+from ..replica_difference import Pair, ReplicaDifference, Weight, shown
 
 USERS = "takeover_users"
 
@@ -113,7 +113,9 @@ def _difference(pair: Pair, name: str, finding: Finding) -> ReplicaDifference:
             f"If each host has its own login for {user}, as for monitoring, change nothing. Otherwise, o{remedy[1:]}"
         )
     setting = f"{what} of user {user}" if what else f"user {user}"
-    return ReplicaDifference(USERS, weight, setting, master, replica, consequence, f"{remedy}. {_how_to_save_users(pair)}")
+    return ReplicaDifference(
+        USERS, weight, setting, master, replica, consequence, f"{remedy}. {_how_to_save_users(pair)}"
+    )
 
 
 def is_agent(name: str, master: NodeView, profile: Profile) -> bool:

@@ -17,9 +17,9 @@ from ..._records.health import Health, MasterView
 from ..._records.move import Move, intent
 from ..._records.parser import Names
 from .blocked_replicas import read_blockers
-from .reachable_files import Edits, with_mounts
 from .groups import MasterGroup, Node, cordoned_hosts, read_groups, with_stopped_sentinels
 from .order import expected, shared_machine_obstacles, targets
+from .reachable_files import Edits, with_mounts
 from .servers import Outcome, before, servers_on
 from .state_file import Record
 from .takedown import takedown_refusal

@@ -27,11 +27,11 @@ from .blocked_replicas import (
     without_priority,
 )
 from .changed_settings import changed_settings
-from .reachable_files import files_of
-from .sentinel_edits import files_of_sentinels, note_erased
 from .groups import MasterGroup
 from .losses import Change, Stock, changes_between, losses, refused_questions, seen_from_hosts, stock_before
+from .reachable_files import files_of
 from .restarts import harm_done
+from .sentinel_edits import files_of_sentinels, note_erased
 from .state_file import finish
 from .takedown import replaced_sentinels
 from .turn import Turn

@@ -18,10 +18,10 @@ from typing import Any, Callable
 
 from ..._records.health import Topology
 from ..file_answers import failures
-from .reachable_files import files_of
-from .sentinel_edits import files_of_sentinels, judge_before_restart
 from .groups import MasterGroup, Node
+from .reachable_files import files_of
 from .restarts import stop_for_foreseen_harm
+from .sentinel_edits import files_of_sentinels, judge_before_restart
 from .state_file import with_differences
 from .turn import Turn
 

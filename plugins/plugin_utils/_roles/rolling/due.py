@@ -13,8 +13,8 @@ from dataclasses import replace
 
 from ....module_utils._host.pending_or_unsaved import PENDING, UNKNOWN
 from ....module_utils._model.abridged import abridged, grouped
-from ..kinds import kind_of
 from ..file_answers import Answer, FileComparison
+from ..kinds import kind_of
 from .look import Look, servers_left_running, services_to_restart
 from .packages import OFFERS_NOTHING
 from .state_file import Record, with_checksums

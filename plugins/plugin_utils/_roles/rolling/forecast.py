@@ -11,13 +11,13 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from ....module_utils._host.pending_or_unsaved import UNSAVED, is_of_user
 from ....module_utils._host.directives import USER
+from ....module_utils._host.pending_or_unsaved import UNSAVED, is_of_user
 from ....module_utils._model.no_log import is_masked
 from ....module_utils._model.usage import Usage
 from ..._common.results import Result
-from ..kinds import Kind
 from ..file_answers import Answer, FileComparison
+from ..kinds import Kind
 from .groups import MasterGroup, Node
 from .harms import NO_PASSWORD, SETTINGS, Harm, NodeRestart, Values, advice, causes, harms_of, passwords_of, unwaived
 

@@ -14,8 +14,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from ....module_utils._host.pending_or_unsaved import UNKNOWN, UNSAVED
 from ....module_utils._host.directives import USER
+from ....module_utils._host.pending_or_unsaved import UNKNOWN, UNSAVED
 from ....module_utils._input.secrets import printable
 from ....module_utils._model.abridged import abridged, grouped
 from ....module_utils._model.no_log import is_masked

@@ -20,8 +20,8 @@ from ..._records.health import MasterView
 from ..._records.move import Move, completed, intent, read_moves
 from ..._records.parser import parse
 from ..window import concerned
-from .reachable_files import Edits, files_of, with_mounts
 from .groups import read_groups
+from .reachable_files import Edits, files_of, with_mounts
 from .state_file import Record, read_record
 
 

@@ -25,23 +25,11 @@ from ..._records.health import Health
 from ..._records.parser import parse
 from ..checks import CURED_BY_A_MOVE
 from ..difference_text import erased_sentinel_edits, ignored_passwords, restart_lines
-from ..kinds import READY_MADE, kind_of
 from ..file_answers import Answer, FileDifference, NodeFile
+from ..kinds import READY_MADE, kind_of
 from .blocked_replicas import Repair, hidden_losses, plan_repairs, read_blockers, reopen_hosts
 from .config_set import NodeEdits, edit_lines, edit_summary, edits_without_restart
 from .due import idle_lines, lasting_doubts, with_due_hosts
-from .reachable_files import (
-    Mount,
-    files_of,
-    find_mounts,
-    left_out,
-    sentinel_files,
-    shadowed_edits,
-    survey,
-    unsaved_role_warnings,
-    with_mounts,
-)
-from .sentinel_edits import possibly_erased
 from .forecast import BROKEN_CONFIG, Forecast, Observed, Turns, checks_start, forecast, touched_nodes
 from .groups import MasterGroup, Node, RefusalError, Sentinel, cordoned_hosts, read_groups, with_stopped_sentinels
 from .harms import usage_by_master
@@ -72,9 +60,21 @@ from .overwritten import overwritten_files
 from .plan_input import PlanInput
 from .plan_text import plan_lines, summary
 from .reach import failed_earlier, moving_masters, of_selected_deployment, switchover_beyond_limit, within_limit
+from .reachable_files import (
+    Mount,
+    files_of,
+    find_mounts,
+    left_out,
+    sentinel_files,
+    shadowed_edits,
+    survey,
+    unsaved_role_warnings,
+    with_mounts,
+)
 from .readiness import failed_save_warnings, judge_hosts
 from .refused_writes import MIN_REPLICAS, refused_writes
 from .saved_roles import wrong_roles
+from .sentinel_edits import possibly_erased
 from .servers import servers_on
 from .state_file import (
     Record,

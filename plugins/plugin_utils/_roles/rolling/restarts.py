@@ -16,12 +16,12 @@ from ....module_utils._host.node_files import JOIN_SAVE_LINES
 from ....module_utils._model.usage import Usage
 from ..._common.results import Result
 from ..._records.health import Health
-from ..kinds import kind_of
 from ..file_answers import start_faults
-from .reachable_files import files_of
+from ..kinds import kind_of
 from .forecast import Observed, Turns, checks_start, forecast, touched_nodes
 from .groups import MasterGroup, Node
 from .harms import Harm, NodeRestart, advice, causes, harms_of, unwaived, usage_by_master
+from .reachable_files import files_of
 from .turn import Turn
 
 

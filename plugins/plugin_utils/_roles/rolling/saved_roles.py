@@ -15,8 +15,8 @@ from ....module_utils._input.secrets import printable
 from ....module_utils._model.abridged import abridged, grouped
 from ..._common.host_match import host_of
 from ..file_answers import NO_MASTER, Answer, NodeFile
-from .reachable_files import files_of
 from .groups import MasterGroup, Node
+from .reachable_files import files_of
 
 _HARM = "would restart the node in another role than it has"
 

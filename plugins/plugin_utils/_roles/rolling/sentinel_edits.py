@@ -18,11 +18,11 @@ from ....module_utils._input.secrets import printable
 from ..._common.results import Result
 from ..._records.parser import parse
 from ..._records.task import TaskResult
-from ..kinds import kind_of
 from ..file_answers import Answer, NodeFile
-from .reachable_files import sentinel_files
+from ..kinds import kind_of
 from .groups import MasterGroup
 from .overwritten import not_saved, overwritten_files, save_again, saved_again
+from .reachable_files import sentinel_files
 from .turn import Turn
 
 

@@ -14,7 +14,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any, Callable
 
 from ..._common.results import Result
-from . import before_and_after, copies, sentinel_edits, restarts, stop, switchovers, waits
+from . import before_and_after, copies, restarts, sentinel_edits, stop, switchovers, waits
 from .groups import RefusalError
 from .state_file import explain
 from .turn import StopError, Turn

@@ -12,8 +12,8 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
-from ....module_utils._host.pending_or_unsaved import PENDING, UNKNOWN, is_of_user
 from ....module_utils._host.directives import RULES, USER
+from ....module_utils._host.pending_or_unsaved import PENDING, UNKNOWN, is_of_user
 from ..._common.results import Result
 from ..._records.health import Health, Topology
 from ..._records.move import Move, read_move

@@ -13,8 +13,8 @@ from typing import Any
 
 from ....module_utils._model.refusals import REFUSED_CLIENTS
 from ..._common.results import Result
-from .reachable_files import Edits
 from .groups import Node
+from .reachable_files import Edits
 
 _LINES = {
     "demoted": "{} came back as a second master, and was demoted before it took a write.",

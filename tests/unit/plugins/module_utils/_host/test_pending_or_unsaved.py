@@ -10,17 +10,17 @@ import json
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._host import left_copy
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.pending_or_unsaved import (
-    State,
-    compare,
-    learned,
-    state_of,
-)
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.directives import (
     END_OF_INCLUDE,
     login_with,
     parse,
     values_of,
+)
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.pending_or_unsaved import (
+    State,
+    compare,
+    learned,
+    state_of,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.saved_values import (
     OTHER_LINES,

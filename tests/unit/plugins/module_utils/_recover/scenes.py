@@ -13,8 +13,11 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies i
     parse_replica_entries,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView, Snapshot
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.key_comparison import KeyComparison, KeyDifference
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.evidence import Compared, Evidence
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.key_comparison import (
+    KeyComparison,
+    KeyDifference,
+)
 from unit.plugins.module_utils._recover.test_choice import PROMOTED, A
 
 GONE = Address("192.0.2.9", 6379)

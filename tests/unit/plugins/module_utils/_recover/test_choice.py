@@ -20,8 +20,11 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.choice 
     evaluate_candidate,
     given_up,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.key_comparison import KeyComparison, KeyDifference
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.evidence import Compared, Evidence
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.key_comparison import (
+    KeyComparison,
+    KeyDifference,
+)
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.node_history import is_unwritten
 
 A, B, C = (Address(f"192.0.2.{number}", 6379) for number in (1, 2, 3))

@@ -19,8 +19,8 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.host_mat
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.health import Health, Topology
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import Move
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move_back import plan_failback
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.file_answers import Answer, script_arguments
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move_back import plan_failback
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.batch import (
     Batch,
     Takedown,

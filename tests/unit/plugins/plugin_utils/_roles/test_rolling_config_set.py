@@ -9,8 +9,12 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.changes import planned_changes
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.file_answers import (
+    Answer,
+    FileDifference,
+    NodeFile,
+)
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import table
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.file_answers import Answer, FileDifference, NodeFile
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.changed_settings import (
     changed_settings,
     sentences,
@@ -90,7 +94,10 @@ def test_any_doubt_restarts_as_before(found):
 
 def test_edited_line_whose_setting_was_also_changed_at_run_time_needs_no_restart_unless_it_drops_a_limit():
     assert planned("unknown", has_command_line=True)["lines"] == edited()["lines"]
-    assert [needs_restart(FileDifference("maxmemory", "unknown", "150", saved)) for saved in ("200", "0")] == [False, True]
+    assert [needs_restart(FileDifference("maxmemory", "unknown", "150", saved)) for saved in ("200", "0")] == [
+        False,
+        True,
+    ]
 
 
 def test_plan_says_that_a_missing_note_makes_it_restart():

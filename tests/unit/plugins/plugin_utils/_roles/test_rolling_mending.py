@@ -13,9 +13,9 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.file_answ
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.mending import mend
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window
 from unit.plugins.plugin_utils._roles.test_rolling import Visit, at, differing, with_files
-from unit.plugins.plugin_utils._roles.test_rolling_sentinel_edits import EDIT
 from unit.plugins.plugin_utils._roles.test_rolling_if_needed import FILE, MASTER, REPLICA, planned
 from unit.plugins.plugin_utils._roles.test_rolling_readiness import NODE
+from unit.plugins.plugin_utils._roles.test_rolling_sentinel_edits import EDIT
 
 SENTINEL = "192.0.2.1:26379"
 STEPS = ("check", "copy_without_hook")

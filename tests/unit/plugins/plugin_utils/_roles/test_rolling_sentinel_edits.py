@@ -209,6 +209,9 @@ def test_own_play_allows_for_a_command_line_that_it_has_not_seen(is_seen):
     ],
 )
 def test_advice_for_a_user_does_not_undo_an_edit(error, kinds, is_edit):
-    differences = [FileDifference("hz", "unsaved", "", ""), *(FileDifference("rules of user ro", it, "", "") for it in kinds)]
+    differences = [
+        FileDifference("hz", "unsaved", "", ""),
+        *(FileDifference("rules of user ro", it, "", "") for it in kinds),
+    ]
     remedy = with_edited_users(Blocker(NODE, error, "", "ACL SETUSER"), differences).remedy
     assert ("If you meant it, add takeover_users" in remedy, "ACL SETUSER" in remedy) == (is_edit, not is_edit)

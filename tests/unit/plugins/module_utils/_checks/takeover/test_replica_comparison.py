@@ -11,8 +11,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.context import CheckContext
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.replica_difference import Weight
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.registry import CHECKS
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.replica_difference import Weight
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.takeover.replica_comparison import (
     ReplicaComparison,
     compare,
