@@ -17,7 +17,7 @@ pytestmark = pytest.mark.timeout(900)
 
 
 def test_note_makes_no_unedited_host_due_and_a_stopped_run_is_finished(workspace):
-    config = ["server_cpulist 0-1", "hz 1000", "user app on >pw ~* +@all -@dangerous +info"]
+    config = ["aof_rewrite_cpulist 0-1", "hz 1000", "user app on >pw ~* +@all -@dangerous +info"]
     with Site(workspace, node_config=config) as site, collections_folder("4af7c62b", FOLDERS) as (release, _name):
         assert site.run(ROLLING, {"rolling_maintenance_tasks": KIND}, collections=release).succeeded
         append(site.hosts, "# The note must now tell what has changed.")

@@ -4,17 +4,24 @@
 """restart_if_needed applies a harmless edit with CONFIG SET, and says which settings have changed."""
 
 import json
+import random
+import signal
+import subprocess
+import time
+from contextlib import suppress
 
 import pytest
 from integration.hosts.test_harmful_restart import append
 from integration.hosts.test_own_play_files import FILE
 from integration.hosts.test_second_master import no_write_is_lost
 from integration.hosts.test_site_yml import KIND, if_needed, sentinel_fails_over, values
-from integration.hosts.test_units import plan_of, roll
+from integration.hosts.test_units import ROLLING, plan_of, roll
+from integration.modules.test_permissions import FULL_NODE_USER, FULL_SENTINEL_USER
 
 from lab.hosts.commands import wait_until
 from lab.hosts.container_site import DOCKER_WITH_PORTS, NODE, ContainerSite
 from lab.hosts.site import Site
+from lab.runners.kill import kill_with_descendants
 
 pytestmark = pytest.mark.timeout(900)
 MB = 2**20
@@ -101,3 +108,47 @@ def test_node_in_a_container_with_a_mounted_folder_gets_its_edit(workspace):
         assert if_needed(site)[0] == []
         append(site.hosts, "timeout 777", file=NODE.config_file)
         assert (if_needed(site)[0], values(site, "timeout")) == ([], ["777"] * 3)
+
+
+def test_users_of_the_permissions_page_may_apply_an_edit(workspace):
+    node_user, sentinel_user = (f"user {' '.join(rules)}" for rules in (FULL_NODE_USER, FULL_SENTINEL_USER))
+    login = {"redis_username": "failover", "redis_password": "PASSWORD"}
+    login |= {"sentinel_username": "failover", "sentinel_password": "PASSWORD"}
+    with Site(workspace, node_config=[node_user, "maxmemory 100mb"], sentinel_config=[sentinel_user]) as site:
+        assert if_needed(site, **login)[0] == []
+        edit(site, "maxmemory 100mb", "maxmemory 200mb")
+        assert (if_needed(site, **login)[0], values(site, "maxmemory")) == ([], [str(200 * MB)] * 3)
+        assert site.command(site.a, 6379, "ACL", "LOG") == []
+
+
+def test_rerun_after_a_kill_or_an_interrupt_applies_the_rest_and_names_only_that(workspace):
+    moments = random.Random(160)
+    command = ["ansible-playbook", "-i", "inventory", ROLLING, "-e", f"rolling_maintenance_tasks={KIND}"]
+    with Site(workspace, node_config=["maxmemory 100mb"]) as site:
+        environment = workspace.environment(site.environment())
+        run_s = if_needed(site)[1].seconds
+        for limit_mb in range(101, 111):
+            limit = str(limit_mb * MB)
+            edit(site, f"maxmemory {limit_mb - 1}mb", f"maxmemory {limit_mb}mb")
+            with subprocess.Popen(command, env=environment, cwd=site.project, stdin=subprocess.DEVNULL) as process:
+                # The changes take only milliseconds, so every other run is stopped right after its first one.
+                if limit_mb % 2:
+                    while limit not in values(site, "maxmemory") and process.poll() is None:
+                        time.sleep(0.001)
+                else:
+                    with suppress(subprocess.TimeoutExpired):
+                        process.wait(moments.uniform(0.3, 1) * run_s)
+                if limit_mb % 3:
+                    kill_with_descendants(process.pid)
+                else:
+                    process.send_signal(signal.SIGINT)
+            lacking = [
+                host for host, value in zip(site.hosts, values(site, "maxmemory"), strict=True) if value != limit
+            ]
+            print(f"STOPPED with {len(lacking)} nodes left")
+
+            restarted, rerun = if_needed(site)
+
+            assert (restarted, site.master(), values(site, "maxmemory")) == ([], site.a, [limit] * 3)
+            changed = rerun.result("Save the result").get("settings", {})
+            assert sorted(changed) == [f"{host.address}:6379" for host in lacking], rerun.stdout
