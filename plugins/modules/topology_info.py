@@ -490,7 +490,10 @@ from ..module_utils._model.snapshot import Snapshot
 
 
 def show(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
-    """Return what each Sentinel and node reports about ``master_name``, or about all masters if it is empty."""
+    """Return what each Sentinel and node reports about ``master_name``, or about all masters if it is empty.
+
+    With ``_lock``, also take the lock of a rolling maintenance. If that names its ``groups``, only renew it.
+    """
     wanted = module.params["master_name"]
     if wanted:
         snapshot = take_snapshot(pool, wanted)

@@ -73,9 +73,11 @@ def _describe_switchover(result: Result, params: Result) -> str:
     repaired = "; only repairs were made" if result["repaired"] else ""
     if has_only_saved_roles(result["repaired"]):
         repaired = "; the roles were saved with CONFIG REWRITE"
-    first = "".join(f"{text.partition('. ')[0]}. " for text in warnings_of(result)[:1])
+    first_warning = ""
+    if warnings := warnings_of(result):
+        first_warning = f"{warnings[0].partition('. ')[0]}. "
     return (
-        f"{first}{name} stays on {_format_address(result['new_master'] or result['old_master'])}"
+        f"{first_warning}{name} stays on {_format_address(result['new_master'] or result['old_master'])}"
         f"{repaired}{loss[result['lossless']]}"
     )
 

@@ -235,6 +235,7 @@ def _probed_reasons(context: CheckContext, node: NodeView) -> list[tuple[str, st
 
 
 def _reservations(context: CheckContext, node: NodeView) -> list[tuple[str, str]]:
+    """Return a code and a text for each drawback of promoting this replica."""
     master, replication = context.master, node.replication
     reservations = []
     if replication is not None and not replication.is_master and not replication.read_only:

@@ -157,6 +157,7 @@ class ConnectionPool:
             listener.hold()
 
     def release_events(self) -> None:
+        """Let the threads that ``hold_events`` has suspended go on."""
         for listener in self._listeners:
             listener.release()
 

@@ -40,7 +40,8 @@ class Note:
         self._of_process = self._stored if self._stored.get("run_id") == node.run_id else {}
         self.salt: str = self._stored.get("salt") or os.urandom(16).hex()
         # Release 4.0.0 has compared a copy without most defaults, so what it has noted of that would hide a deleted line.
-        self.copy: Mapping[str, Any] = self._stored.get("copy", {}) if "wordings" in self._stored else {}
+        is_of_4_0_0 = "wordings" not in self._stored
+        self.copy: Mapping[str, Any] = {} if is_of_4_0_0 else self._stored.get("copy", {})
         self.included: Sequence[str] = self._of_process.get("included", ())
         self.changed_s: Optional[float] = self._of_process.get("changed_s")
         self._defaults = state_of([], (), node, self.salt).settings or {}

@@ -259,7 +259,8 @@ def _aof_notes(
     if request.target is not None:
         return (), []
     # A priority that cannot be raised must not become a reason to refuse the switchover.
-    if not all(not rival.hidden and may(snapshot.node(rival.address), SETTING_COMMANDS) for rival in rivals):
+    can_steer = all(not rival.hidden and may(snapshot.node(rival.address), SETTING_COMMANDS) for rival in rivals)
+    if not can_steer:
         return (), list(map(_aof_warning, writing))
     return tuple(_aof_note(snapshot, target.address, address) for address in writing), []
 

@@ -433,6 +433,9 @@ def _require_acceptance(move: Move) -> None:
     After a bare ``SENTINEL FAILOVER``, a live master keeps acknowledging writes until Sentinel demotes it. It then
     resyncs from the new master, and those writes are gone.
 
+    With ``expected_master``, an unreachable master also counts as down once no Sentinel has heard from it for
+    ``DEAD_AFTER_MS``. Without ``accept_loss``, replicas that may have older data always cause a refusal.
+
     Raises:
         RefusedError: The caller does not accept a loss, and the master may be alive.
     """

@@ -29,7 +29,7 @@ from ansible import constants
 from ansible.plugins import loader
 
 from ...module_utils._host.left_copy import RESUME, SET_ASIDE
-from ...module_utils._host.node_files import COMPARE
+from ...module_utils._host.node_files import CHECK_START, COMPARE, JOIN_SAVE_LINES
 from .._common.play import play_of
 from .._common.results import Result
 from .._guard.catalog import COLLECTION
@@ -101,11 +101,30 @@ class HostFiles:
         files: Iterable[NodeFile],
         running: Result,
         writes_note: bool,
-        left: Sequence[NodeFile] = (),
+        with_leftover_copy: Sequence[NodeFile] = (),
         of_copy: bool = False,
-        action: str = COMPARE,
     ) -> dict[str, FileComparison]:
-        """Compare each file, or its copy, with what its server runs. ``left`` has those with a killed run's copy."""
+        """Compare each file, or its copy, with what its server runs. Write nothing but the note."""
+        return self._ask(COMPARE, files, running, with_leftover_copy, of_copy=of_copy, writes_note=writes_note)
+
+    def check_start(self, files: Iterable[NodeFile], running: Result) -> dict[str, FileComparison]:
+        """Let each node's program parse its file. Only ``start_fault`` of the answers counts."""
+        return self._ask(CHECK_START, files, running)
+
+    def join_save_lines(self, files: Iterable[NodeFile], running: Result) -> dict[str, FileComparison]:
+        """Edit each file, so that the ``save`` lines which a rewrite has split are one again."""
+        return self._ask(JOIN_SAVE_LINES, files, running)
+
+    def _ask(
+        self,
+        action: str,
+        files: Iterable[NodeFile],
+        running: Result,
+        with_leftover_copy: Sequence[NodeFile] = (),
+        of_copy: bool = False,
+        writes_note: bool = False,
+    ) -> dict[str, FileComparison]:
+        """Run an action of _host/node_files.py on the host of each file. Return the answers by address."""
         found, questions = {}, dict[str, list[dict[str, Any]]]()
         for file in files:
             found[file.address] = FileComparison("the node has not told its settings", file.is_sentinel)
@@ -118,7 +137,7 @@ class HostFiles:
                     "action": action,
                     "began_at": file.began_at,
                 }
-                asked |= {"container": file.in_container.partition(" ")[0], "has_left_copy": file in left}
+                asked |= {"container": file.in_container.partition(" ")[0], "has_left_copy": file in with_leftover_copy}
                 asked |= {"running": values if file.is_sentinel else {**values, "salt": self.salt}}
                 questions.setdefault(file.host, []).append({**asked, "of_copy": of_copy, "writes_note": writes_note})
         results = self._run_programs({host: _program(asked) for host, asked in questions.items()})

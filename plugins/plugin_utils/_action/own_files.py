@@ -95,9 +95,7 @@ class OwnFiles:
         files = [
             NodeFile(hosts[at], node.config_file, node.process_id, address=at) for at, (_name, node) in nodes.items()
         ]
-        files = [
-            file for file in files if file.host and (file.address in rewritten or os.access(_mark_of(file), os.F_OK))
-        ]
+        files = [file for file in files if file.host and (file.address in rewritten or _has_leftover_copy(file))]
         files = [file for file in files if self._is_at_its_node(file)]
         if any(hosts.values()) and (others := set(rewritten) - {file.address for file in files}):
             named = hosts_of(others, self._task_vars["ansible_play_hosts_all"], self._task_vars, self._action._templar)
@@ -247,6 +245,10 @@ def _is_own_address(host: str) -> bool:
 def _marks() -> Path:
     """Return the folder with an empty file for each copy, so that a rerun which moves nothing knows where to log in."""
     return Path(constants.ANSIBLE_HOME, "redis_ha_copies")
+
+
+def _has_leftover_copy(file: NodeFile) -> bool:
+    return os.access(_mark_of(file), os.F_OK)
 
 
 def _mark_of(file: NodeFile) -> Path:

@@ -168,7 +168,7 @@ def _host_refusal(run: DrillRun) -> str:
 
 
 def _successor_refusal(run: DrillRun) -> str:
-    """Refuse if the priorities make Sentinel promote a replica that a switchover would refuse.
+    """Return a refusal if the priorities make Sentinel promote a replica that a switchover would refuse, or else "".
 
     A replica under maintenance causes a refusal even if Sentinel may choose another replica.
     """

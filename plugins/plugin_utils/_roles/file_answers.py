@@ -16,7 +16,6 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Protocol
 
-from ...module_utils._host.node_files import CHECK_START
 from ...module_utils._host.pending_or_unsaved import OVERRIDDEN
 from ...module_utils._input.secrets import printable
 from .._common.results import NOT_KNOWN_WHY, Result
@@ -192,10 +191,14 @@ class Hosts(Protocol):
     def copy(self, files: Sequence[NodeFile], running: Result) -> list[Answer]:
         """Copy the files, and compare them."""
 
-    def compare(
-        self, files: Iterable[NodeFile], running: Result, writes_note: bool, *, action: str
-    ) -> dict[str, FileComparison]:
-        """Do an action of _host/node_files.py for each file, and return the answers by address."""
+    def compare(self, files: Iterable[NodeFile], running: Result, writes_note: bool) -> dict[str, FileComparison]:
+        """Compare each file with what its server runs, and return the answers by address."""
+
+    def check_start(self, files: Iterable[NodeFile], running: Result) -> dict[str, FileComparison]:
+        """Let each node's program parse its file."""
+
+    def join_save_lines(self, files: Iterable[NodeFile], running: Result) -> dict[str, FileComparison]:
+        """Make one line of the ``save`` lines in each file."""
 
     def run_script(self, actions: Mapping[NodeFile, str]) -> list[Answer]:
         """Run an action of the script for each file."""
@@ -203,7 +206,7 @@ class Hosts(Protocol):
 
 def start_faults(hosts: Hosts, files: Iterable[NodeFile], running: Result) -> dict[str, str]:
     """Return the nodes that would not start from their ``files``, each with the reason, by address."""
-    answers = hosts.compare(files, running, False, action=CHECK_START)
+    answers = hosts.check_start(files, running)
     return {address: printable(answer.start_fault) for address, answer in answers.items() if answer.start_fault}
 
 

@@ -61,6 +61,7 @@ class Pending:
         """Work out how the switchovers of an interrupted run ended, from where later runs found the masters.
 
         Return the resolved switchovers, for the history file, and a ``Pending`` with those that are still unknown.
+        A switchover is in neither if the later run shows that the master has not moved.
 
         Args:
             seen: What the later run has done with each master. Its ``old_master`` is where it found the master.

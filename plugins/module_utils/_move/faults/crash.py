@@ -203,8 +203,8 @@ def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> N
     Raises:
         IncompleteError: The old master may have the last copy of the data.
     """
-    restarted = why_data_are_in_doubt(run, plan, master)
-    if not restarted:
+    why_in_doubt = why_data_are_in_doubt(run, plan, master)
+    if not why_in_doubt:
         return
     old_master = plan.old_master
     new = replications(run, (master,), FAST_ANSWER_S)[master]
@@ -222,8 +222,8 @@ def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> N
         if kept
         else "may lose its own data in a full resync at any moment"
     )
-    run.record.deny_lossless(restarted)
-    raise failure("new_master_restarted", f"{restarted}; {old_master} {state}", old_master=old_master, master=master)
+    run.record.deny_lossless(why_in_doubt)
+    raise failure("new_master_restarted", f"{why_in_doubt}; {old_master} {state}", old_master=old_master, master=master)
 
 
 def demote_if_restarted(run: Run, replica: Address, master: Address) -> None:

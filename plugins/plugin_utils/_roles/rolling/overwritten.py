@@ -13,7 +13,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
-from ....module_utils._host.node_files import COMPARE
 from ....module_utils._model.abridged import abridged, grouped
 from ..._common.results import Result
 from ..._records.parser import parse
@@ -38,7 +37,7 @@ def save_again(
     sent = run_module("wait_for_servers", {"_sentinel_save": [file.address for file in files]})
     failure = parse(TaskResult, sent).failure(final_key="settled")
     # Before Redis 7.0, a Sentinel answers OK even if it could not save.
-    comparisons = hosts.compare(files, running, False, action=COMPARE)
+    comparisons = hosts.compare(files, running, writes_note=False)
     causes = {}
     for file in files:
         seen = comparisons[file.address]

@@ -12,7 +12,6 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from ....module_utils._host.directives import USER
-from ....module_utils._host.node_files import JOIN_SAVE_LINES
 from ....module_utils._model.usage import Usage
 from ..._common.results import Result
 from ..._records.health import Health
@@ -53,7 +52,7 @@ def join_save_lines(turn: Turn) -> None:
     nodes = [
         node for group in turn.groups(topology) for node in group.nodes if node.address in turn.progress.save_lines
     ]
-    answers = turn.files.compare(files_of(nodes, turn.batch.hosts), topology.running, False, action=JOIN_SAVE_LINES)
+    answers = turn.files.join_save_lines(files_of(nodes, turn.batch.hosts), topology.running)
     for node in nodes:
         line, fault = turn.progress.save_lines[node.address], answers[node.address].fault
         cause = f"the node would keep only the last of the save lines in {node.config_file}, which follow an include"
