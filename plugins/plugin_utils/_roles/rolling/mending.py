@@ -14,6 +14,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ....module_utils._model.abridged import abridged
 from ..._common.results import Result
 from ..._records.health import Topology
 from ..._records.parser import parse
@@ -37,10 +38,13 @@ class WrongFiles:
     def to_mend(self) -> list[NodeFile]:
         return [*(role.file for role in self.correctable), *self.overwritten]
 
-    @property
-    def in_refusal(self) -> list[str]:
-        """What a refused run says. It mends nothing, so the operator must."""
-        return [*left_wrong(self.roles), *left_overwritten(self.overwritten)]
+    def in_refusal(self, failed_hosts: Sequence[str]) -> list[str]:
+        """Return what a refused run says. It mends nothing, so the operator must."""
+        lines = [*left_wrong(self.roles), *left_overwritten(self.overwritten)]
+        # The same role has usually written the files of all hosts.
+        if lines and failed_hosts:
+            lines.append(f"The run could not look at {abridged(failed_hosts)}. Check the same files there.")
+        return lines
 
     @property
     def until_mended(self) -> list[str]:

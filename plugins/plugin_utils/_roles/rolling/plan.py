@@ -297,7 +297,7 @@ def _plan(inputs: PlanInput, look_up: LookUp) -> Plan:
     doomed, doubts = judge_hosts(inputs.looks, start.groups, start.left, inputs.waivers, bool(start.record.in_hand))
     obstacles += [*_obstacles_of_the_run(start), *unsafe, *doomed, *_obstacles_of_the_nodes(start)]
     if any(obstacles):
-        lines = [as_refusal(obstacles), *start.wrong_files(inputs.hosts).in_refusal]
+        lines = [as_refusal(obstacles), *start.wrong_files(inputs.hosts).in_refusal(start.failed)]
         return replace(_questions(start), refusal="\n".join(lines))
     return _accepted(start, order, doubts)
 

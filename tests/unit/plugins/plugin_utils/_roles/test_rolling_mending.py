@@ -10,7 +10,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.file_answers import FileComparison, NodeFile
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.mending import mend
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.mending import WrongFiles, mend
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window
 from unit.plugins.plugin_utils._roles.test_rolling import Visit, at, differing, with_files
 from unit.plugins.plugin_utils._roles.test_rolling_if_needed import FILE, MASTER, REPLICA, planned
@@ -32,6 +32,13 @@ STEPS = ("check", "copy_without_hook")
 def test_refusal_names_a_file_with_the_wrong_role(seen, remedy):
     refusal = planned(given={"not_after": "2020"}, **seen)["refusal"]
     assert refusal.endswith(f"{FILE} would restart the node in another role than it has. {remedy}")
+
+
+@pytest.mark.parametrize(("overwritten", "failed", "is_named"), [(1, ["redis-2"], True), (1, [], False), (0, ["redis-2"], False)])
+def test_refusal_for_a_wrong_file_names_the_hosts_at_which_it_could_not_look(overwritten, failed, is_named):
+    file = NodeFile("redis-1", "/s.conf", 1, address=SENTINEL, is_sentinel=True)
+    said = WrongFiles([], [file] * overwritten).in_refusal(failed)
+    assert ("The run could not look at redis-2. Check the same files there." in said) == is_named
 
 
 def test_plan_of_a_real_run_leaves_a_file_that_it_corrects_to_the_summary():
