@@ -51,9 +51,7 @@ def test_history_of_earlier_release_is_readable_and_new_records_keep_all_keys(re
 @pytest.mark.parametrize("release", releases_with_file("pending.json"))
 def test_pending_file_of_earlier_release_yields_record_of_interrupted_switchover(release, tmp_path):
     written = json.loads(read_recorded_file(release, "pending.json"))
-    (tmp_path / f".moves.jsonl.{written['run']}.pending").write_text(
-        read_recorded_file(release, "pending.json")
-    )
+    (tmp_path / f".moves.jsonl.{written['run']}.pending").write_text(read_recorded_file(release, "pending.json"))
     (found,) = list(history_journal.load(str(tmp_path / "moves.jsonl")).values())
     (move,), left = found.settle([Move("mymaster", "unchanged", old_master="192.0.2.22:6379")], written["servers"])
     assert (move.old_master, move.new_master) == (written["moves"][0]["old_master"], "192.0.2.22:6379")

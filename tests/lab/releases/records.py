@@ -21,7 +21,7 @@ from lab.runners.playbooks import PlaybookRun, Workspace
 from lab.servers.deployment import Deployment
 
 FOLDER = CHECKOUT / "tests" / "releases"
-LAST_RELEASE, LAST_COMMIT = "3.0.0", "6154c9e5"
+LAST_RELEASE, LAST_COMMIT = "4.0.0", "4af7c62b"
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 """Where the servers for the examples are."""
 COLLECTION = "redis_ha.sentinel."

@@ -34,7 +34,9 @@ def test_refusal_names_a_file_with_the_wrong_role(seen, remedy):
     assert refusal.endswith(f"{FILE} would restart the node in another role than it has. {remedy}")
 
 
-@pytest.mark.parametrize(("overwritten", "failed", "is_named"), [(1, ["redis-2"], True), (1, [], False), (0, ["redis-2"], False)])
+@pytest.mark.parametrize(
+    ("overwritten", "failed", "is_named"), [(1, ["redis-2"], True), (1, [], False), (0, ["redis-2"], False)]
+)
 def test_refusal_for_a_wrong_file_names_the_hosts_at_which_it_could_not_look(overwritten, failed, is_named):
     file = NodeFile("redis-1", "/s.conf", 1, address=SENTINEL, is_sentinel=True)
     said = WrongFiles([], [file] * overwritten).in_refusal(failed)
