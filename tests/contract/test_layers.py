@@ -79,6 +79,7 @@ HARMLESS = {
     "ipaddress",
     "itertools",
     "json",
+    "math",
     "re",
     "shlex",
     "typing",

@@ -54,7 +54,9 @@ def test_pending_file_of_earlier_release_yields_record_of_interrupted_switchover
     (tmp_path / f".moves.jsonl.{written['run']}.pending").write_text(read_recorded_file(release, "pending.json"))
     (found,) = list(history_journal.load(str(tmp_path / "moves.jsonl")).values())
     (move,), left = found.settle([Move("mymaster", "unchanged", old_master="192.0.2.22:6379")], written["servers"])
-    assert (move.old_master, move.new_master) == (written["moves"][0]["old_master"], "192.0.2.22:6379")
+    noted = written["moves"][0]
+    # A run that was killed during its switchover has not noted where the master went.
+    assert (move.old_master, move.new_master) == (noted["old_master"], noted.get("new_master") or "192.0.2.22:6379")
     assert (found.author.by, left.moves) == ("ann", ())
 
 

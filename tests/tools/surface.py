@@ -36,6 +36,7 @@ SHORT_NAME = re.compile(r'}}" # -e (\w+)$', re.MULTILINE)
 STEP = re.compile(r"\b(?:_phase|Step)\(\s*\"(\w+)\"")
 ARTIFACT = re.compile(r"C\((redis_ha_\w+)\)")
 INTERNAL = "[INTERNAL]"
+NOT_PROMISED = "may change in any release"
 COMMAND = re.compile(r"ansible localhost |ansible-playbook redis_ha\.sentinel\.")
 NEEDS_MORE = re.compile(
     r" -i | -e @|127\.0\.0\.1|192\.0\.2\.24|servers'?: \[|confirm=|async:|sentinel\.(drill|history|move_back)"
@@ -60,6 +61,8 @@ def _texts(path: Path) -> dict[str, str]:
 def _options(options: Mapping[str, Any] | None, above: str = "") -> Iterator[str]:
     """Each name of each option, its default, its choices, and the environment variables that stand in for it."""
     for first, rules in (options or {}).items():
+        if NOT_PROMISED in str(rules.get("description")):
+            continue
         described = re.findall(r"E\((\w+)\)", str(rules.get("description")))
         for name in (first, *rules.get("aliases", ())):
             yield f"option {above}{name}"
