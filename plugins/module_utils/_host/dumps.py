@@ -21,6 +21,9 @@ _SAVE_ENDS_WITHIN_S = 60
 def keep_dump(machine: Machine, container: str, pid: str, file: str, saved_s: int, name: str) -> Dict[str, str]:
     """Copy ``file`` into the user's home folder, as ``name``. Return the path of the ``copy``, or the ``fault``."""
     found = inspect(machine, *container.split("/", 1)) if container else None
+    if container and not found:
+        # ``pid`` is from inside the container, so on the host it may lead to another node's dump.
+        return {"fault": f"the container {container} cannot be inspected"}
     # A container or a unit may have its own view of the files.
     source = f"/proc/{found[0]['State']['Pid'] if found else pid}/root{file}"
     home = os.path.expanduser("~")

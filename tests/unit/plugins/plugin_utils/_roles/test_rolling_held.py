@@ -109,6 +109,16 @@ def test_host_copies_the_saved_file_whole_or_not_at_all(fault, tmp_path, monkeyp
         assert (kept, copy.read_text(), copy.stat().st_mode & 0o777) == ({"copy": str(copy)}, "REDIS", 0o600)
 
 
+@pytest.mark.parametrize("inspected", [None, []])
+def test_dump_of_a_container_that_cannot_be_inspected_is_not_taken_from_the_host(inspected, tmp_path, monkeypatch):
+    file = tmp_path / "dump.rdb"
+    file.write_text("of another node")
+    monkeypatch.setenv("HOME", str(tmp_path))
+    monkeypatch.setattr(dumps, "inspect", lambda *_arguments: inspected)
+    kept = dumps.keep_dump(None, "docker/node", str(os.getpid()), str(file), int(time.time()), "copy.rdb")
+    assert (kept, list(tmp_path.iterdir())) == ({"fault": "the container docker/node cannot be inspected"}, [file])
+
+
 def test_host_is_asked_only_for_its_own_nodes_that_have_saved():
     assert question(LOOK, HELD)["name"] == "second-master-6379-01234567.rdb"
     assert question(LOOK, replace(HELD, node="192.0.2.2:6379")) == question(LOOK, replace(HELD, fault="no")) == {}
