@@ -233,7 +233,7 @@ def test_save_lines_that_a_rewrite_splits_after_an_include_are_no_edit_and_survi
         rewrite(node)
         mode = node.config_path.stat().st_mode
         assert files.kinds() == {}
-        answers = files.compare([files.file], files.running, False, action="join_save_lines")
+        answers = files.join_save_lines([files.file], files.running)
         restart(node)
         assert (answers[node.address].fault, node.config_path.stat().st_mode) == ("", mode)
         assert node.command("CONFIG", "GET", "save") == points
