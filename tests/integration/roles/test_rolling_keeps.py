@@ -195,7 +195,9 @@ def test_refused_drain_restores_config_edits_and_is_not_reported_again_on_resume
         assert "REFUSED" in stopped.stdout
         resumed = site.roll(rolling_hosts="redis-1", rolling_cordon=True)
         assert resumed.succeeded, resumed.stdout
-        assert resumed.artifacts["redis_ha_report"]["headline"].startswith("Every host is done: redis-1. 1 move.")
+        changed = f"Changed, on {site.nodes[0].address}: maxmemory 0 -> 200000000."
+        headline = resumed.artifacts["redis_ha_report"]["headline"]
+        assert headline.startswith(f"Every host is done: redis-1. {changed} 1 move.")
         assert ("REFUSED" in resumed.stdout, "{{" in resumed.stdout) == (False, False)
 
 
