@@ -80,6 +80,7 @@ LINTERS: Mapping[str, Sequence[Step]] = {
         Program("vermin --target=3.9- --violations --no-tips plugins"),
         Program(
             "vermin --target=3.6- --violations --no-tips plugins/modules/ask_host.py plugins/module_utils/_host "
+            "plugins/module_utils/_model/defaults.py "
             "plugins/module_utils/_model/no_log.py plugins/module_utils/_model/settings_table.py roles/window/files"
         ),
     ],

@@ -18,7 +18,8 @@ argument_specs:
         groups those that are maintained together.
       - Sets C(rolling_result) to the result. After a failure, C(stopped_at), C(stage) and C(msg) say where and why the run stopped,
         and C(done) and C(left) list the finished and the remaining hosts. After a success, C(servers) says of each
-        server whether it was C(restarted), and C(settings) has any that have changed. If no host was due, C(down_servers) lists any servers that did not answer.
+        server whether it was C(restarted), and C(settings) has any that have changed.
+        If no host was due, C(down_servers) lists any servers that did not answer.
     options:
       rolling_hosts:
         description:
