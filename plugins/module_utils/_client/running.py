@@ -22,6 +22,7 @@ from .._model.identity import own_nodes
 from .._model.profile import parse_commands
 from .._model.settings_table import canonical_name
 from .._model.snapshot import NodeView, Snapshot
+from .._model.versions import rewrites_without_escaping
 from .pool import ConnectionPool
 from .users import read_users
 
@@ -84,6 +85,7 @@ def _of_node(pool: ConnectionPool, node: NodeView, salt: str) -> dict[str, Any]:
         may_have_set_users=bool(calls & _SETS_USERS) or not counts_subcommands,
         is_valkey=node.product == "valkey",
         has_deleted_user="acl|deluser" in calls,
+        may_spoil_passwords=rewrites_without_escaping(node),
         login_by_requirepass=login_with(named.get("requirepass", ""), salt),
         host=values_of([("replica-announce-ip", [node.address.host])], salt)["replica-announce-ip"],
     )._asdict()

@@ -120,7 +120,14 @@ class Machine:
         booted_s = float(self.read("/proc/stat").partition("btime ")[2].split()[0]) + 1
         booted_s = min(booted_s, time.time() - float(self.read("/proc/uptime").split()[0]))
         # Field 22 of proc_pid_stat(5) is the start, in clock ticks since the boot.
-        return booted_s + int(self.read(f"/proc/{pid}/stat").rpartition(")")[2].split()[19]) / os.sysconf("SC_CLK_TCK")
+        return booted_s + int(self._of_process(pid, "stat").rpartition(")")[2].split()[19]) / os.sysconf("SC_CLK_TCK")
+
+    def _of_process(self, pid: str, name: str) -> str:
+        """Read a file of a process. Raise ``ProcessLookupError`` if the process has ended."""
+        text = self.read(f"/proc/{pid}/{name}")
+        if not text:
+            raise ProcessLookupError(pid)
+        return text
 
     def try_to_write(self, path: str, text: str, temporary: str) -> None:
         """Replace a file by one that only its owner can read."""
@@ -140,7 +147,7 @@ class Machine:
 
     def as_user_of(self, pid: str) -> List[str]:
         """Return the words before a command that runs as the user of a process, also in the groups that it has joined since."""
-        status = dict(line.partition(":")[::2] for line in self.read(f"/proc/{pid}/status").splitlines())
+        status = dict(line.partition(":")[::2] for line in self._of_process(pid, "status").splitlines())
         user, group = status["Uid"].split()[1], status["Gid"].split()[1]
         if int(user) == os.geteuid():
             return []

@@ -36,7 +36,13 @@ def compare_files(machine: Machine, questions: Sequence[Mapping[str, Any]]) -> D
     """Return the answer about each server, by its address. ``HostFiles.compare`` on the controller asks the questions."""
     processes, units = Processes(machine), Units(machine)
     units.load(filter(None, (server.unit for server in processes.servers.values())))
-    return {asked["address"]: _answer(machine, processes, units, asked) for asked in questions}
+    answers: Dict[str, Dict[str, Any]] = {}
+    for asked in questions:
+        try:
+            answers[asked["address"]] = _answer(machine, processes, units, asked)
+        except ProcessLookupError:
+            answers[asked["address"]] = {"fault": "the server's process has just ended"}
+    return answers
 
 
 def _answer(machine: Machine, processes: Processes, units: Units, asked: Mapping[str, Any]) -> Dict[str, Any]:
@@ -240,7 +246,8 @@ class _NodeFiles:
     def _may_rewrite(self, saved: Values, files: Files) -> bool:
         """A rewrite copies each user and module into the main file, and a node does not start with the same one twice."""
         is_included = any(name in ("user", "loadmodule") for name, _words in files.included)
-        return not is_included and self.node.values.get("loadmodule") in (None, saved.get("loadmodule"))
+        has_saved_modules = self.node.values.get("loadmodule") in (None, saved.get("loadmodule"))
+        return has_saved_modules and not (is_included or self.node.may_spoil_passwords)
 
     def _settings_of(self, lines: Sequence[Line]) -> List[str]:
         return [name for name in values_of(lines, "") if name in self.node.values and not is_of_user(name)]

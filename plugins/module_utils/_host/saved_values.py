@@ -7,7 +7,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 import functools
-from typing import Collection, Dict, Iterator, List, NamedTuple, Sequence, Set, Tuple
+from typing import Collection, Dict, Iterator, List, Mapping, NamedTuple, Sequence, Set, Tuple
 
 from .._model.defaults import COMMON, SINCE
 from .directives import DISABLED, END_OF_INCLUDE, USER, Line, Values, fingerprint, values_of
@@ -27,6 +27,7 @@ class Node(NamedTuple):
         version: Its major and minor version. The product is a flag, because Ansible masks a name that is also a password.
         may_have_set: Whether anybody may have changed a setting since its start. ``may_have_set_users`` is for the users.
         has_deleted_user: Whether it is known to have run ``ACL DELUSER`` since its start.
+        may_spoil_passwords: Whether its ``CONFIG REWRITE`` writes a backslash or a double quote wrongly.
         login_by_requirepass: How the user default would log in with the ``requirepass`` that the node runs.
         host: The host of its address, spelled as a value of ``replica-announce-ip``.
         most_clients: The ``maxclients`` that its limit of open files allows. Its host adds that, and ``is_in_container``.
@@ -40,10 +41,16 @@ class Node(NamedTuple):
     may_have_set_users: bool
     is_valkey: bool = False
     has_deleted_user: bool = False
+    may_spoil_passwords: bool = False
     login_by_requirepass: str = ""
     host: str = ""
     most_clients: str = "0"
     is_in_container: bool = False
+
+
+def is_before_7_0(values: Mapping[str, str]) -> bool:
+    """Return whether the node that runs these values is older than Redis 7.0."""
+    return "shutdown-timeout" not in values
 
 
 def has_aclfile(lines: Sequence[Line]) -> bool:
@@ -130,7 +137,7 @@ def _as_read(lines: Sequence[Line], node: Node) -> Iterator[Line]:
 
     On Redis 6.2, the first ``save`` of each file replaces them. From 7.0 on, each ``save`` after the end of an include does.
     """
-    is_from_7_0, is_from_6_2 = "shutdown-timeout" in node.values, "acl-pubsub-default" in node.values
+    is_from_7_0, is_from_6_2 = not is_before_7_0(node.values), "acl-pubsub-default" in node.values
     has_save_by_open_file: List[bool] = [False]
     is_after_include = False
     for line in lines:

@@ -46,7 +46,7 @@ def edits_without_restart(inputs: PlanInput, due: Sequence[str]) -> dict[str, tu
         if not (comparisons and all(seen.has_command_line for seen in comparisons.values())):
             return {}
         found |= comparisons
-    edits = {node: _edits_of(seen) for node, seen in found.items() if _edits_of(seen)}
+    edits = {node: rows for node, seen in found.items() if (rows := _edits_of(seen))}
     is_refused = any(node in edits for health in inputs.health for node in health.raw.get("without_config_set", ()))
     # Only a host's turn puts back the copy that a killed run has left.
     has_copy = any(answer.files.copied for answer in inputs.answers)

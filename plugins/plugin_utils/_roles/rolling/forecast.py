@@ -19,7 +19,19 @@ from ..._common.results import Result
 from ..file_answers import Answer, FileComparison
 from ..kinds import Kind
 from .groups import MasterGroup, Node
-from .harms import NO_PASSWORD, SETTINGS, Harm, NodeRestart, Values, advice, causes, harms_of, passwords_of, unwaived
+from .harms import (
+    NO_PASSWORD,
+    SETTINGS,
+    Harm,
+    NodeRestart,
+    Values,
+    advice,
+    causes,
+    harms_of,
+    passwords_of,
+    unjudged,
+    unwaived,
+)
 
 BROKEN_CONFIG = "broken_config"
 _ANNOUNCED = ("replica-announce-ip", "replica-announce-port")
@@ -100,6 +112,7 @@ def forecast(seen: Observed, turns: Turns, waivers: Collection[str]) -> Forecast
             is_predictable = node.host in turns.predictable
             is_sure = is_predictable and seen.comparison(node).has_command_line
             found.add(harms_of(restart), is_sure and node.host not in turns.with_after_tasks)
+            found.add(unjudged(restart), is_sure=False)
             found.add(_rejected_login(seen, group, node, turns.hosts), is_sure)
             found.add(_address_of_another(seen, group, node, turns.hosts), is_sure)
             found.add(_split_save_lines(seen, node), is_predictable)

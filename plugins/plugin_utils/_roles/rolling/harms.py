@@ -16,6 +16,7 @@ from dataclasses import dataclass
 
 from ....module_utils._host.directives import USER
 from ....module_utils._host.pending_or_unsaved import UNKNOWN, UNSAVED
+from ....module_utils._host.saved_values import is_before_7_0
 from ....module_utils._input.secrets import printable
 from ....module_utils._model.abridged import abridged, grouped
 from ....module_utils._model.no_log import is_masked
@@ -85,6 +86,19 @@ def harms_of(restart: NodeRestart) -> Iterator[Harm]:
             yield from _of_possibly_revoked_user(restart, difference)
         elif difference.name in MATTERS and difference.kind in (UNSAVED, UNKNOWN):
             yield from _of_setting(restart, difference)
+
+
+def unjudged(restart: NodeRestart) -> Iterator[Harm]:
+    """Yield a possible harm for each login and setting that matters, and that no comparison can read."""
+    for name, value in restart.before.items():
+        is_login = name.startswith(USER)
+        # Many give a user its own name as the password, and a node that loses its masteruser shows that itself.
+        matters = is_login or (name in MATTERS and name != "masteruser")
+        if matters and is_masked(value):
+            cause = (
+                f"the run cannot tell whether a restart keeps {printable(name)}, because Ansible has masked its value"
+            )
+            yield Harm(restart.host, cause, (USERS if is_login else SETTINGS,))
 
 
 def usage_by_master(health: Iterable[Health]) -> dict[str, Usage]:
@@ -207,7 +221,7 @@ def _further_proof(restart: NodeRestart, name: str) -> str:
         return "the master's last save has failed"
     if name == "protected-mode" and not is_loopback(host_part(restart.address)):
         is_open = NO_PASSWORD in passwords_of(after.get(f"{USER}default", ""))
-        is_bound_before_7_0 = "shutdown-timeout" not in after and after.get("bind")
+        is_bound_before_7_0 = is_before_7_0(after) and after.get("bind")
         return "the user default has no password" if is_open and not is_bound_before_7_0 else ""
     return ""
 

@@ -44,22 +44,6 @@ def stop_for_foreseen_harm(turn: Turn) -> None:
     turn.stop_if("look", " ".join(forecast(seen, turns, batch.waivers).refusals))
 
 
-def join_save_lines(turn: Turn) -> None:
-    """Make one line of the ``save`` lines that a rewrite has split, of which the restart would keep only the last."""
-    if not turn.progress.save_lines:
-        return
-    topology = turn.topology(_running=list(turn.batch.servers))
-    nodes = [
-        node for group in turn.groups(topology) for node in group.nodes if node.address in turn.progress.save_lines
-    ]
-    answers = turn.files.join_save_lines(files_of(nodes, turn.batch.hosts), topology.running)
-    for node in nodes:
-        line, fault = turn.progress.save_lines[node.address], answers[node.address].fault
-        cause = f"the node would keep only the last of the save lines in {node.config_file}, which follow an include"
-        turn.stop_if("edits", fault and f"{cause}, and the run could not replace them with '{line}': {fault}")
-        turn.show([f"{node.host}: {cause}, so the run has made them one: {line}"])
-
-
 def harm_done(
     turn: Turn, groups: Sequence[MasterGroup], health: Iterable[Health], connected: Mapping[str, Collection[str]]
 ) -> str:

@@ -14,7 +14,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any, Callable
 
 from ..._common.results import Result
-from . import before_and_after, copies, restarts, sentinel_edits, stop, switchovers, waits
+from . import before_and_after, copies, save_lines, sentinel_edits, stop, switchovers, waits
 from .groups import RefusalError
 from .state_file import explain
 from .turn import StopError, Turn
@@ -28,7 +28,7 @@ STEPS: Mapping[str, Callable[[Turn], None]] = {
     "copy_to_drain": copies.copy_to_drain,
     "drain": switchovers.drain,
     "put_back_with_role": copies.put_back_with_role,
-    "join_save_lines": restarts.join_save_lines,
+    "join_save_lines": save_lines.join_save_lines,
     "wait_for_aof": waits.wait_for_aof,
     "watch": waits.start_watcher,
     "verify": waits.verify,

@@ -25,6 +25,7 @@ class Server:
     def __init__(self, folder, pid):
         self.folder, self.pid, self.file = folder, pid, folder / "redis.conf"
         self.settings, self.calls = {"hz": "10", "maxmemory": "0", "dir": str(folder)}, "cmdstat_config|get:calls=1\n"
+        self.product, self.version = "redis", (7, 0, 0)
 
     def running(self):
         settings = [word for pair in self.settings.items() for word in pair]
@@ -35,8 +36,8 @@ class Server:
             return [users if it == ("ACL", "LIST") else replies.get(it[1], []) for it in questions]
 
         client = SimpleNamespace(query_many=answer, close=lambda: None)
-        view = SimpleNamespace(config={}, info={"run_id": "1"}, version=(7, 0, 0))
-        vars(view).update(address=Address("192.0.2.1", 6379), compatible_version=(7, 0, 0), product="redis")
+        view = SimpleNamespace(config={}, info={"run_id": "1"}, version=self.version)
+        vars(view).update(address=Address("192.0.2.1", 6379), compatible_version=(7, 0, 0), product=self.product)
         return {**_of_node(SimpleNamespace(node=lambda _address: client), view, "salt"), "salt": "salt"}
 
     def set(self, name, value):
@@ -90,6 +91,18 @@ def test_copy_of_a_killed_run_is_judged_by_the_note(server, later_edit, verdict)
     server.copy_and_rewrite()
     server.file.write_text(server.file.read_text() + later_edit)
     assert server.ask(has_left_copy=True)["verdict"] == verdict
+
+
+@pytest.mark.parametrize(("version", "may_rewrite"), [((8, 1, 1), False), ((8, 1, 2), True)])
+def test_no_rewrite_is_advised_where_it_could_spoil_a_password(server, version, may_rewrite):
+    server.product, server.version = "valkey", version
+    assert server.ask()["may_rewrite"] == may_rewrite
+
+
+def test_process_that_ends_during_the_comparison_is_named_as_the_cause(server, monkeypatch):
+    started_s = Machine.started_s
+    monkeypatch.setattr(Machine, "started_s", lambda machine, _pid: started_s(machine, "0"))
+    assert server.ask() == {"fault": "the server's process has just ended"}
 
 
 def test_rewrite_shows_that_a_newer_file_has_no_edit(server):

@@ -191,6 +191,23 @@ def test_plan_only_warns_if_it_cannot_predict_the_values(more):
     assert found["unjudged"] == (list(ADDRESSES) if more == {"look": {"has_before_tasks": True}} else [])
 
 
+@pytest.mark.parametrize(
+    ("name", "value", "waivers", "is_told"),
+    [
+        ("maxmemory", "10********4", [], True),
+        ("maxmemory", "10********4", ["takeover_settings"], False),
+        ("user app", "on no********", [], True),
+        ("user app", "on no********", ["takeover_users"], False),
+        ("masteruser", "********", [], False),
+        ("dir", "/var/lib/********", [], False),
+        ("maxmemory", "1024", [], False),
+    ],
+)
+def test_plan_names_a_value_that_matters_and_that_it_cannot_read(name, value, waivers, is_told):
+    found = planned(runs={name: value}, waivers=waivers)
+    assert (found["refusal"], f"cannot tell whether a restart keeps {name}," in found["summary"]) == ("", is_told)
+
+
 def test_restart_of_only_the_sentinels_drops_nothing():
     look = {"has_default_services": False, "services": ["watch"], "servers": []}
     assert "would change" not in planned(LIMIT, look=look)["refusal"]
