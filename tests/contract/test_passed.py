@@ -10,7 +10,7 @@ import subprocess
 import sys
 
 import pytest
-from tools import passed
+from tools import passed, scenarios
 from tools.suites import LINTERS, STAGES
 
 from lab.runners.make import call_recording_scripts, checkout_for_make, environment_of_make, recorded_calls
@@ -66,6 +66,25 @@ def test_change_voids_only_what_depends_on_it(tmp_path, monkeypatch, changed, le
     passed.Record(str(tmp_path)).note("passed", "molecule", "lint", "tests/a.py::test")
     monkeypatch.setattr(passed, "digest", lambda *paths: "new" if {changed, "."} & set(paths) else "old")
     assert passed.Record(str(tmp_path)).passed() == left
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize(
+    ("left", "changed", "due"),
+    [
+        ([], "", {"nat", "site"}),
+        (["a container"], "", {"tls", "nat", "site"}),
+        ([], "molecule/nat", {"nat", "site"}),
+        ([], "molecule/tls", {"tls", "nat", "site"}),
+        ([], "molecule/shared", {"tls", "nat", "site"}),
+    ],
+)
+def test_only_the_scenarios_that_have_not_passed_as_they_are_now_stay_due(tmp_path, monkeypatch, left, changed, due):
+    monkeypatch.setattr(passed, "digest", lambda *_paths: "old")
+    record = passed.Record(str(tmp_path))
+    scenarios.remember(scenarios.Run(failed={"tls": False, "nat": True}, left=left), record)
+    monkeypatch.setattr(passed, "digest", lambda *paths: "new" if changed in paths else "old")
+    assert scenarios.still_due({"tls", "nat", "site"}, record) == due
 
 
 def test_make_release_runs_only_what_the_record_lacks_and_says_what_is_left(tmp_path):

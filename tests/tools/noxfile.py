@@ -37,7 +37,8 @@ def run_step(session: nox.Session, step: Step, skipped_file: str) -> bool:
     program, *words = step.words(session.posargs)
     environment = {SKIPPED_FILE: skipped_file, **step.variables}
     # Other sessions start pytest on the integration tests too, only to see what it collects.
-    environment[passed.VARIABLE] = os.environ.get(passed.VARIABLE, "") if session.name in STAGES else ""
+    remembers = session.name in (*STAGES, "molecule")
+    environment[passed.VARIABLE] = os.environ.get(passed.VARIABLE, "") if remembers else ""
     if isinstance(step, Program) and step.line.startswith(SCENARIOS) and (missing := missing_docker_requirement()):
         raise NotAvailableError(f"{missing}; then run `make molecule`")
     if step.case:

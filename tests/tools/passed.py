@@ -3,7 +3,8 @@
 
 """Remembers what `make test-all` has passed since the product's code last changed, so that a second call runs the rest.
 
-It is a plugin of pytest for the integration tests. The noxfile uses it for the other sessions, each as a whole.
+It is a plugin of pytest for the integration tests, and scenarios.py uses it for each scenario of Molecule. The noxfile uses
+it for the other sessions, each as a whole.
 """
 
 from __future__ import annotations
@@ -21,6 +22,8 @@ from lab.checkout import CHECKOUT
 VARIABLE = "REDIS_HA_REMEMBER"
 """Names the folder of the record. Without it, nothing is remembered."""
 PRODUCT = ("plugins", "roles", "playbooks", "meta", "awx", "examples")
+SCENARIO = "molecule/"
+"""The record knows a scenario by its folder, which begins with this."""
 RANK = ("passed", "skipped", "failed")
 """Of the outcomes of a test's set-up, call and tear-down, the last in this list counts."""
 
@@ -39,6 +42,8 @@ def version_of(name: str) -> str:
     """Return what a test or a session depends on, besides the product's code."""
     if "::" in name:
         return digest(name.partition("::")[0], *(("docs", "README.md") if "/pages/" in name else ()))
+    if name.startswith(SCENARIO):
+        return digest(name, f"{SCENARIO}shared", ".config/molecule")
     return digest("molecule") if name == "molecule" else digest(".")
 
 

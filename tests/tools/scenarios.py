@@ -39,6 +39,8 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+from tools import passed
+
 from lab.containers.docker_cli import DockerCommandError, docker
 from lab.containers.engine import EngineUnusableError, end_with_parent, engine_is_running, private_engine
 from lab.containers.leftovers import (
@@ -134,9 +136,19 @@ class Run:
 def main(words: Sequence[str]) -> int:
     """Run Molecule, or another command. Return its exit code, or 1 if something is left behind or a scenario did not run."""
     install_signal_handlers()
+    run, wanted = Run(), scenarios_of(words)
+    folder = os.environ.get(passed.VARIABLE)
+    if words or not folder:
+        return _run_and_tell(words, wanted, run)
+    record = passed.Record(folder)
+    due = still_due(wanted, record)
+    code = _run_and_tell(words, due, run) if due else 0
+    remember(run, record)
+    return code
+
+
+def _run_and_tell(words: Sequence[str], wanted: set[str], run: Run) -> int:
     before = find_leftovers(used=True)
-    run = Run()
-    wanted = scenarios_of(words)
     try:
         code = _do(_commands_for(wanted) or [words], run)
     except (DockerCommandError, EngineUnusableError, TroubleError) as trouble:
@@ -157,8 +169,8 @@ def main(words: Sequence[str]) -> int:
         print(f"left behind: {what}")
     print(f"{len(run.left)} leftovers", flush=True)
     if words[:1] not in (["images"], ["engine"]):
-        passed = list(run.failed.values()).count(False)
-        print(f"{passed} passed, {len(run.failed) - passed + len(missing)} failed", flush=True)
+        good = list(run.failed.values()).count(False)
+        print(f"{good} passed, {len(run.failed) - good + len(missing)} failed", flush=True)
     # These lines come last, so that a reader who sees only the end of a long output sees the cause.
     for line in run.failures.told:
         print(line, flush=True)
@@ -170,6 +182,21 @@ def scenarios_of(words: Sequence[str]) -> set[str]:
     if not words:
         return {path.parent.name for path in (ROOT / "molecule").glob("*/molecule.yml")}
     return {"default"} if tuple(words) == _PLAIN_TEST else set()
+
+
+def still_due(scenarios: set[str], record: passed.Record) -> set[str]:
+    """Return those scenarios that have not passed on this code, and note them as due."""
+    done = record.passed()
+    due = {name for name in scenarios if passed.SCENARIO + name not in done}
+    record.note("due", *(passed.SCENARIO + name for name in sorted(due)))
+    return due
+
+
+def remember(run: Run, record: passed.Record) -> None:
+    """Note how each scenario has ended. Nobody knows whose a leftover is, so then all stay due."""
+    for name, has_failed in run.failed.items():
+        if has_failed or not run.left:
+            record.note("failed" if has_failed else "passed", passed.SCENARIO + name)
 
 
 def _commands_for(scenarios: set[str]) -> list[Sequence[str]]:
