@@ -1,8 +1,4 @@
 ---
-breaking_changes:
-  - >-
-    On Valkey 8.1.0 and 8.1.1, ``included_users`` refuses a switchover and warns in the status if a rewrite would spoil a
-    password with a backslash or a double quote. Change the password, or upgrade Valkey with that waiver.
 minor_changes:
   - >-
     rolling - ``restart_if_needed`` applies a harmless edit, such as a higher ``maxmemory``, with ``CONFIG SET`` instead
