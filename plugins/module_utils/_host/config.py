@@ -87,6 +87,14 @@ def read_files(machine: Machine, file: str, locate: Callable[[str], str], folder
     return found
 
 
+def with_real_dir(machine: Machine, lines: Sequence[Line], folder: str, is_in_container: bool) -> List[Line]:
+    """Spell ``dir`` as a server reports and rewrites it, whose working folder is ``folder``."""
+    real_path = os.path.normpath if is_in_container else machine.real_path
+    return [
+        (name, [real_path(folder_after(folder, " ".join(words)))] if name == "dir" else words) for name, words in lines
+    ]
+
+
 def folder_after(folder: str, named: str) -> str:
     """Return the working folder after a line ``dir``. A running server has changed to a relative one already."""
     relative = os.path.normpath(named)

@@ -12,7 +12,7 @@ import os
 import re
 from typing import Any, Dict, List, Mapping, NamedTuple, Optional, Sequence, Tuple
 
-from .config import Files, folder_after, last_value, read_files
+from .config import Files, last_value, read_files, with_real_dir
 from .directives import RULES, USER, Line, Values, fingerprint, login_with, parse, values_of
 from .launch import Launch, find_launch
 from .left_copy import RESUME, SIGNATURE, circumstances, has_same_comments, judge
@@ -191,12 +191,7 @@ class _NodeFiles:
         return [] if text == self.machine.read(self.copy) else parse(text)
 
     def _resolved(self, lines: Sequence[Line]) -> List[Line]:
-        """Spell ``dir`` as the node reports it."""
-        real_path = os.path.normpath if self.launch.root else self.machine.real_path
-        return [
-            (name, [real_path(folder_after(self.folder, " ".join(words)))] if name == "dir" else words)
-            for name, words in lines
-        ]
+        return with_real_dir(self.machine, lines, self.folder, self.node.is_in_container)
 
     def _known(self, files: Files, now: State) -> State:
         """Return the last known state: the files themselves if the node has started from them, or else the note's."""

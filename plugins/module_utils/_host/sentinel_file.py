@@ -14,8 +14,8 @@ import os
 from typing import Any, Dict, List, Mapping, Optional, Sequence
 
 from .._model.defaults import COMMON, SINCE
-from .config import last_value, read_files
-from .directives import DISABLED, RULES, USER, Line, Values, fingerprint, login_with, values_of
+from .config import last_value, read_files, with_real_dir
+from .directives import DISABLED, RULES, USER, Line, Values, fingerprint, login_with, parse, values_of
 from .launch import Launch
 from .machine import Machine
 from .pending_or_unsaved import PENDING, Agreement, DifferenceRow, agreement
@@ -41,6 +41,8 @@ _SAME_AS_NO_LINE = {
     "deny-scripts-reconfig": "yes",
     "master-reboot-down-after-period": "0",
 }
+_ADDED_OR_DROPPED = parse("port 26379\nprotected-mode no\nbind * -::*")
+"""A Sentinel's defaults whose lines a rewrite adds or drops. It also drops those with an empty value."""
 _DIRECTIVES = {"user", "requirepass", "include", "loadmodule", "rename-command", "dir", "port", "logfile", "pidfile"}
 _DIRECTIVES.update(COMMON, *SINCE.values())
 _ADDED_BY_A_REWRITE = ("dir", "latency-tracking-info-percentiles", f"{USER}default", f"{RULES}default")
@@ -60,7 +62,9 @@ def compare_sentinel(machine: Machine, launch: Launch, asked: Mapping[str, Any])
         # The run tells that the edits of such a file are dropped.
         note.write(None)
         return {"is_overwritten": True}
-    digests = digests_of(files.lines, note.salt)
+    # The edit of a line that the command line overrides has no effect, and so cannot be lost.
+    effective = [(name, words) for name, words in files.lines if name == "sentinel" or name not in launch.options]
+    digests = digests_of(with_real_dir(machine, effective, folder, bool(launch.root)), note.salt)
     # A file from which the Sentinel has started has no edit to lose, and a rewrite may only reword its lines.
     note.write(digests if is_touched else None)
     return {
@@ -144,7 +148,10 @@ def digests_of(lines: Sequence[Line], salt: str) -> Dict[str, List[str]]:
     """
     digests = {}
     general = [(name, words) for name, words in lines if name != "sentinel" and not name.startswith(DISABLED)]
+    defaults = values_of(_ADDED_OR_DROPPED, salt)
     for key, value in values_of(general, salt).items():
+        if key in _DIRECTIVES and value == defaults.get(key, ""):
+            continue
         name = "user" if key.startswith(RULES) else key.partition(" ")[0]
         digests[fingerprint(salt, key)] = [name if name in _DIRECTIVES else _UNNAMED, fingerprint(salt, value)]
     for words in (words for name, words in lines if name == "sentinel" and words):

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 from contextlib import closing
 
 import pytest
@@ -45,5 +46,23 @@ def test_save_by_sentinel_erases_only_an_edit_and_mends_an_overwritten_file(spec
 
         path.write_text(f"sentinel monitor mymaster {deployment.master().host} {deployment.master().port} 1\n")
         assert look(sentinel) == (True, ())
+        sentinel.command("SENTINEL", "FLUSHCONFIG")
+        assert look(sentinel) == (False, ())
+
+
+@pytest.mark.parametrize("spec", known_specs())
+def test_lines_that_only_spell_out_what_the_sentinel_runs_are_no_edit(spec):
+    with Deployment(spec, replicas=1, sentinels=1) as deployment:
+        (sentinel,) = deployment.sentinels
+        sentinel.command("SENTINEL", "FLUSHCONFIG")
+        path = sentinel.config_path
+        saved = path.read_text()
+        folder = re.search(r'(?m)^dir "(.*)"', saved)[1]
+        lines = [
+            *("acllog-max-len 128", "loglevel NOTICE", 'unixsocket ""', 'requirepass ""', f"dir {folder}/"),
+            *("sentinel deny-scripts-reconfig yes", "sentinel announce-port 0"),
+        ]
+        path.write_text("\n".join([saved, *lines]))
+        look(sentinel)
         sentinel.command("SENTINEL", "FLUSHCONFIG")
         assert look(sentinel) == (False, ())

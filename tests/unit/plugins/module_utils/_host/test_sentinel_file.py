@@ -6,10 +6,10 @@
 from __future__ import annotations
 
 import os
-from types import SimpleNamespace
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.directives import parse
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.launch import Launch
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.machine import Machine
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._host.sentinel_file import (
     changed_directives,
@@ -71,6 +71,9 @@ def test_sentinel_that_tells_no_id_needs_any():
         ("sentinel parallel-syncs shop 2", "sentinel known-replica shop 192.0.2.1 6379", []),
         ("sentinel master-reboot-down-after-period shop 0", "SENTINEL resolve-hostnames no", []),
         ("logfile /a\nsentinel resolve-hostnames YES", 'SENTINEL resolve-hostnames yes\nlogfile "/a"', []),
+        ('requirepass ""\nbind * -::*', "port 26379\nprotected-mode no", []),
+        ('requirepass ""', "requirepass old", ["requirepass"]),
+        ("", "port 26380\nprotected-mode yes", ["port", "protected-mode"]),
         ("", "dir /\nuser default on nopass ~* +@all", []),
     ],
 )
@@ -95,9 +98,28 @@ def test_note_shows_what_is_gone_since_the_last_look(tmp_path, monkeypatch, bega
     def look(text, began_at):
         file.write_text(SAVED + text)
         asked = {"file": str(file), "running": RUNNING, "began_at": began_at}
-        return compare_sentinel(Machine(None), SimpleNamespace(pid=str(os.getpid()), root=""), asked)
+        return compare_sentinel(Machine(None), Launch(str(os.getpid())), asked)
 
     look("requirepass hunter2", began_at)
     assert note.exists() == bool(began_at)
     assert look("requirepass hunter3", "today")["erased"] == erased
     assert ("hunter" in note.read_text(), note.stat().st_mode & 0o777) == (False, 0o600)
+
+
+@pytest.mark.parametrize(
+    ("edited", "rewritten", "options", "erased"),
+    [
+        ("daemonize yes", "daemonize no", "--daemonize no", []),
+        ("daemonize yes", "daemonize no", "", ["daemonize"]),
+        ("sentinel auth-pass shop new", "sentinel auth-pass shop old", "--sentinel", ["sentinel auth-pass"]),
+        ("dir /usr/lib/", 'dir "/usr/lib"', "", []),
+        ("dir /usr/bin", 'dir "/usr/lib"', "", ["dir"]),
+    ],
+)
+def test_edit_without_effect_is_not_lost(tmp_path, monkeypatch, edited, rewritten, options, erased):
+    monkeypatch.setattr(Machine, "started_s", lambda _machine, _pid: 0)
+    file, launch = tmp_path / "sentinel.conf", Launch(str(os.getpid()), command=f"redis-server sentinel.conf {options}")
+    for text in (edited, rewritten):
+        file.write_text(SAVED + text)
+        found = compare_sentinel(Machine(None), launch, {"file": str(file), "running": RUNNING, "began_at": "today"})
+    assert found["erased"] == erased
