@@ -9,14 +9,14 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from ....module_utils._host.directives import USER
-from ....module_utils._host.pending_or_unsaved import UNSAVED, is_of_user
+from ....module_utils._host.pending_or_unsaved import PENDING, UNKNOWN, UNSAVED, is_of_user
 from ....module_utils._model.no_log import is_masked
 from ....module_utils._model.usage import Usage
 from ..._common.results import Result
-from ..file_answers import Answer, FileComparison
+from ..file_answers import Answer, FileComparison, FileDifference
 from ..kinds import Kind
 from .groups import MasterGroup, Node
 from .harms import (
@@ -140,7 +140,7 @@ def _predicted(seen: Observed, group: MasterGroup, node: Node) -> NodeRestart:
     return NodeRestart(
         node.host,
         node.address,
-        comparison.differences,
+        [row for row in comparison.differences if not _is_user_edited_elsewhere(seen, group, row)],
         before=seen.values(node.address),
         after=seen.values_after(node),
         master=seen.values(group.master),
@@ -148,6 +148,14 @@ def _predicted(seen: Observed, group: MasterGroup, node: Node) -> NodeRestart:
         can_save_users=comparison.has_aclfile and not has_edited_user,
         has_deleted_user=bool(seen.running.get(node.address, {}).get("has_deleted_user")),
     )
+
+
+def _is_user_edited_elsewhere(seen: Observed, group: MasterGroup, difference: FileDifference) -> bool:
+    """Return whether a node lacks the note to tell who has changed a user, and another node knows that as an edit."""
+    if not (difference.kind == UNKNOWN and is_of_user(difference.name)):
+        return False
+    edit = replace(difference, kind=PENDING)
+    return any(edit in seen.comparison(node).differences for node in group.nodes)
 
 
 def _failing_start(node: Node, fault: str) -> Harm:

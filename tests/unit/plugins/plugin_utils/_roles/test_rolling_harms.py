@@ -29,6 +29,7 @@ def planned(
     seen=None,
     said=f"kept {FILE}",
     has_deleted_user=False,
+    with_note=(),
     **given,
 ):
     """The plan of a restart. On the hosts `on`, each change has a name, a kind, the running and the saved value."""
@@ -40,6 +41,7 @@ def planned(
         running[address] = {"values": values, "host": address.partition(":")[0], "has_deleted_user": has_deleted_user}
 
         rows = [{"name": name, "kind": kind, "runs": old or '""', "saved": new or '""'} for name, kind, old, new in own]
+        rows = [{**row, "kind": "pending"} for row in rows] if host in with_note else rows
         comparison = {"differences": rows, "new_values": {row[0]: row[3] for row in own}, "has_command_line": True}
         comparison["saved_master"] = "" if host == "redis-1" else ADDRESSES["redis-1"]
         comparison |= (seen or {}) if host in on else {}
@@ -119,6 +121,21 @@ CASES = {
         ("user app", "unknown", "", "on #a"),
         {"has_deleted_user": True},
         "may have been revoked",
+    ),
+    "a user that another node knows to be new after a deletion": (
+        ("user app", "unknown", "", "on #a"),
+        {"has_deleted_user": True, "with_note": ["redis-2"]},
+        "",
+    ),
+    "a user that was revoked, although another node's line is new": (
+        REVOKED,
+        {"with_note": ["redis-2"]},
+        "was revoked",
+    ),
+    "a lower limit that only another node knows as an edit": (
+        ("maxmemory", "unknown", "100", "60"),
+        {"with_note": ["redis-2"]},
+        "cannot tell your edit",
     ),
     "a user that is off, and whose line may be new": (
         ("user app", "unknown", "off #a", "on #a"),
