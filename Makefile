@@ -114,7 +114,7 @@ clients: setup  ## Measure what client libraries see of a move; CLIENTS_ARGS goe
 	@python -m bench.clients $(CLIENTS_ARGS)
 
 .PHONY: release
-release: setup  ## Run every test, then commit, tag and build a release; VERSION=4.0.0 REPOSITORY=https://...
+release: setup  ## Run every test, then commit, tag and build a release; VERSION=4.1.0 REPOSITORY=https://...
 	@$(RELEASE) --check
 	@$(BESIDE)
 	@$(NOX) -s $(STAGES)

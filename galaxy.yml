@@ -4,7 +4,7 @@
 ---
 namespace: redis_ha
 name: sentinel
-version: 4.0.0
+version: 4.1.0
 readme: README.md
 authors:
   - The redis_ha.sentinel authors

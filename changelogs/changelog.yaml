@@ -1234,3 +1234,67 @@ releases:
           name: postcheck
           namespace: null
     release_date: '2027-01-09'
+  4.1.0:
+    changes:
+      bugfixes:
+        - On Valkey 8.1.0 and 8.1.1, ``included_users`` refuses a switchover and warns
+          in the status if a rewrite would spoil a password with a backslash or a
+          double quote. Change the password, or upgrade Valkey with that waiver.
+        - On Valkey 8.1.0 and 8.1.1, no module sends a ``CONFIG REWRITE`` that would
+          spoil a password with a backslash or a double quote.
+        - failover, drain - ``write_gap_ms`` and the summary include a slow ``CONFIG
+          REWRITE`` on the new master, for which writers wait.
+        - modules - a switchover on the controller is finished after ``killall -9
+          ansible-playbook``, as in 3.0.
+        - modules - on the controller, they find a redis-py that the same play has
+          installed with ``pip install --user``.
+        - playbooks - with ``--limit``, they no longer choose a host for their own
+          tasks that has failed in an earlier play.
+        - roles - pending edits of redis.conf are kept over connections that cannot
+          pipe, such as ``paramiko``, and under Mitogen.
+        - roles - the comparison of a node with its files uses Ansible's Python on
+          the host, so ``python3`` need not be on the ``PATH``.
+        - rolling - A node with an ``include`` keeps all its ``save`` points at a
+          restart.
+        - rolling - A restart that would drop a memory limit, persistence or a login,
+          bring back a revoked user, or cut off a replica is refused before any change.
+          A harmless ``CONFIG SET`` no longer stops the run.
+        - rolling - The plan knows every default, so it names each unsaved value and
+          each deleted line.
+        - rolling - The summary warns of a ``requirepass`` that has no effect.
+        - rolling - ``restart_if_needed`` maintains those of ``rolling_hosts`` that
+          ``--limit`` has, and does nothing if it has none.
+        - rolling - ``restart_if_needed`` no longer restarts for a rewrite, for the
+          same template, for another unit that was enabled without a reload, or because
+          the master cannot move. It no longer misses an edited ``rename-command``.
+        - rolling - a Sentinel whose sentinel.conf was overwritten saves it again,
+          and is not restarted if that fails.
+        - rolling - a real run says once that it has corrected a ``replicaof``, and
+          a dry run calls no host up to date.
+        - rolling - a refusal names each file that would restart its node in the wrong
+          role, and the line to change.
+        - rolling - a run that needs a host which has failed in an earlier play is
+          refused before any change.
+        - rolling - an edited quorum or timeout of a Sentinel is also restored if
+          the Sentinel has erased it without a switchover.
+        - rolling - the run fails at its end if a Sentinel has restarted without an
+          edit of its file, and names the directive.
+        - rolling - the summary has no note that the new master differs in the setting
+          that the run is applying.
+      minor_changes:
+        - rolling - The server parses a changed redis.conf before the first restart.
+          The waiver ``broken_config`` overrides a refusal.
+        - rolling - The summary, the history and ``rolling_result.settings`` say which
+          settings have changed.
+        - rolling - ``restart_if_needed`` applies a harmless edit, such as a higher
+          ``maxmemory``, with ``CONFIG SET`` instead of a restart.
+      release_summary: 'A rolling maintenance now refuses a harmful restart before
+        any change, and applies a harmless edit without one. A run that did harm may
+        therefore be refused: see "From 4.0" in ``docs/guides/upgrade.md``. Stored
+        files still open.'
+    fragments:
+      - breaks.yml
+      - restarts.yml
+      - site.yml
+      - summary.yml
+    release_date: '2027-01-10'
