@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import shutil
 import signal
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 
 import pytest
 from integration.roles import test_own_play_killed as own
@@ -14,6 +16,7 @@ from tools.surface import unpacked
 
 from lab import Deployment
 from lab.checkout import CHECKOUT, COLLECTIONS
+from lab.hosts.commands import wait_until
 from lab.hosts.image import VALKEY_ON_DEBIAN_13
 from lab.hosts.network import Network
 from lab.hosts.site import Site
@@ -29,11 +32,13 @@ RESTART = (
     "-e rolling_hosts=redis-a,redis-b"
 )
 CONFIG = "/etc/redis/redis.conf"
-STAGES = {
-    "before the switchover": "Move any master off",
-    "with a rewritten redis.conf": "Restore redis.conf from its copy, with",
-    "after the restart": "Wait until every server is back",
-}
+HOLDING_SYNC = """\
+#!/bin/sh
+touch /tmp/held
+while [ -e /tmp/held ]; do sleep 0.1; done
+kill -KILL 0
+"""
+"""Holds the script that is about to restore redis.conf, and then ends it."""
 
 
 @pytest.fixture(scope="module")
@@ -42,15 +47,40 @@ def released():
         yield tree.parents[2]
 
 
-@pytest.mark.parametrize("stage", STAGES)
+def kill_at_second_task(name, site, released):
+    callbacks = str(CHECKOUT / "tests/lab/runners/callbacks")
+    kill = {"LAB_KILL_AT": name, "LAB_KILL_COUNT": "2", "ANSIBLE_CALLBACK_PLUGINS": callbacks}
+    status, output = site.type(f"exec {RESTART}", collections=released, **kill)
+    assert status == -signal.SIGKILL, output
+
+
+def kill_before_the_file_is_restored(site, released):
+    site.a.write("/usr/local/bin/sync", HOLDING_SYNC, mode=0o755)
+    with ThreadPoolExecutor(1) as threads:
+        run = threads.submit(site.type, f"echo $$ >pid && exec {RESTART}", collections=released)
+        wait_until(lambda: run.done() or site.a.run("ls /tmp/held", check=False), "the restore", timeout_s=300)
+        assert not run.done(), run.result()[1]
+        kill_with_descendants(int((site.project / "pid").read_text()))
+    site.a.run("rm /usr/local/bin/sync /tmp/held")
+    assert site.a.run(f"grep -c 'maxclients 4711' {CONFIG} {CONFIG}.redis_ha_copy").split() == [
+        f"{CONFIG}:0",
+        f"{CONFIG}.redis_ha_copy:1",
+    ]
+
+
+KILLS = {
+    "before the switchover": partial(kill_at_second_task, "Check that the deployment can do without the host"),
+    "with a rewritten redis.conf": kill_before_the_file_is_restored,
+    "after the restart": partial(kill_at_second_task, "Wait until every server is back"),
+}
+
+
+@pytest.mark.parametrize("stage", KILLS)
 def test_run_that_was_killed_on_the_master_is_resumed_with_its_edits_and_no_write_lost(workspace, released, stage):
-    kill = {"LAB_KILL_AT": STAGES[stage], "LAB_KILL_COUNT": "2"}
     with Site(workspace) as site, site.write_load() as load:
         for host in (site.a, site.b):
             host.run(f"echo 'maxclients 4711' >>{CONFIG}")
-        callbacks = str(CHECKOUT / "tests/lab/runners/callbacks")
-        status, output = site.type(f"exec {RESTART}", collections=released, ANSIBLE_CALLBACK_PLUGINS=callbacks, **kill)
-        assert status == -signal.SIGKILL, output
+        KILLS[stage](site, released)
 
         status, output = site.type(RESTART)
 
