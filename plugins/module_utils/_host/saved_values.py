@@ -153,4 +153,11 @@ def _as_read(lines: Sequence[Line], node: Node) -> Iterator[Line]:
             if replaces:
                 yield "save", []
             has_save_by_open_file[-1] = True
-        yield line
+        if is_from_7_0 or not _has_several_points(line):
+            yield line
+
+
+def _has_several_points(line: Line) -> bool:
+    """Return whether a ``save`` has a form that Redis 6 skips without a word: it reads only two numbers, or ``""``."""
+    name, words = line
+    return name == "save" and len(words) != 2 and any(words)

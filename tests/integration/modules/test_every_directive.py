@@ -13,6 +13,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.settings_
     RESTARTS_ONLY_IF,
     canonical_name,
 )
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.usage import Usage
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.health import Topology
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.config_set import (
@@ -20,6 +21,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.c
     _commands,
     needs_restart,
 )
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.harms import NodeRestart, harms_of
 from integration.modules.test_node_files import EVERY_SERVER, restart, rewrite
 from tools.defaults import defaults_of
 
@@ -237,6 +239,34 @@ def test_save_lines_that_a_rewrite_splits_after_an_include_are_no_edit_and_survi
         restart(node)
         assert (answers[node.address].fault, node.config_path.stat().st_mode) == ("", mode)
         assert node.command("CONFIG", "GET", "save") == points
+
+
+@pytest.mark.ci
+@EVERY_SERVER
+def test_save_line_with_several_points_is_read_as_the_server_reads_it(spec, tmp_path):
+    with node_with_its_directives(spec, tmp_path) as (node, base, _defaults):
+        files = NodeFiles(node)
+        for lines in (["save 900 1 30 5"], ["save 60 2", "save 900 1 30 5"], ['save ""', "save 60 2"]):
+            write(node, [*base, *lines], {})
+            predicted = files.comparison().new_values.get("save", files.running[node.address]["values"]["save"])
+            restart(node)
+            assert (node.command("CONFIG", "GET", "save")[1], files.kinds()) == (predicted, {})
+
+
+@pytest.mark.ci
+@EVERY_SERVER
+def test_lines_of_the_refusal_keep_several_unsaved_save_points(spec, tmp_path):
+    with node_with_its_directives(spec, tmp_path) as (node, base, _defaults):
+        write(node, base, {"save": '""'})
+        restart(node)
+        node.command("CONFIG", "SET", "save", "900 1 30 5")
+        files = NodeFiles(node)
+        seen, values = files.comparison(), files.running[node.address]["values"]
+        after = values | dict(seen.new_values)
+        (harm,) = harms_of(NodeRestart("here", node.address, seen.differences, values, after, values, Usage()))
+        write(node, [*base, 'save ""', *harm.lines], {})
+        restart(node)
+        assert node.command("CONFIG", "GET", "save")[1] == "900 1 30 5"
 
 
 @pytest.mark.ci

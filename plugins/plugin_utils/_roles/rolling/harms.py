@@ -11,6 +11,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
@@ -65,14 +66,14 @@ class Harm:
     Attributes:
         cause: What follows "On HOST, " in a message.
         waivers: Each of them consents, and the first is shown.
-        line: The line of redis.conf that prevents it. Otherwise ``remedy`` says what does.
+        lines: The lines of redis.conf that prevent it. Otherwise ``remedy`` says what does.
         may_be_edit: Whether the operator may have meant the change.
     """
 
     host: str
     cause: str
     waivers: tuple[str, ...]
-    line: str = ""
+    lines: tuple[str, ...] = ()
     remedy: str = ""
     may_be_edit: bool = False
 
@@ -120,7 +121,7 @@ def advice(harms: Sequence[Harm]) -> str:
     sentences = []
     if any(harm.may_be_edit for harm in harms):
         sentences.append("The run cannot tell your edit from a change that was made at run time.")
-    if lines := dict.fromkeys(f"'{harm.line}'" for harm in harms if harm.line):
+    if lines := dict.fromkeys(f"'{line}'" for harm in harms for line in harm.lines):
         sentences.append(
             "To keep the running values, add these lines to the end of each node's redis.conf, or of its template: "
             f"{', '.join(lines)}."
@@ -158,9 +159,17 @@ def _of_setting(restart: NodeRestart, difference: FileDifference) -> Iterator[Ha
     else:
         consequence = _of_other_setting(restart, name) if difference.kind == UNSAVED else ""
     if consequence:
-        cause, line = _cause(restart, difference, consequence), f"{name} {as_typed(name, difference.runs)}"
+        cause, lines = _cause(restart, difference, consequence), _lines_that_keep(restart, difference)
         waivers = saving.waivers if saving else (SETTINGS,)
-        yield Harm(restart.host, cause, waivers, line, may_be_edit=difference.kind == UNKNOWN)
+        yield Harm(restart.host, cause, waivers, lines, may_be_edit=difference.kind == UNKNOWN)
+
+
+def _lines_that_keep(restart: NodeRestart, difference: FileDifference) -> tuple[str, ...]:
+    value = as_typed(difference.name, difference.runs)
+    if difference.name == "save" and is_before_7_0(restart.after):
+        # Such a node skips a line with several points.
+        return tuple(f"save {point}" for point in re.findall(r"\d+ \d+", value))
+    return (f"{difference.name} {value}",)
 
 
 def _ways_to_save(values: Values) -> dict[str, tuple[str, ...]]:
