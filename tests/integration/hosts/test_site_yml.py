@@ -6,8 +6,10 @@
 from __future__ import annotations
 
 import json
+from contextlib import suppress
 
 import pytest
+import redis
 from integration.hosts.test_second_master import no_write_is_lost
 from integration.hosts.test_units import plan_of, roll
 
@@ -78,7 +80,14 @@ def values(site, name):
 def sentinel_fails_over(site):
     old = site.master()
     site.command(site.b, 26379, "SENTINEL", "FAILOVER", "mymaster")
-    wait_until(lambda: site.command(old, 6379, "ROLE")[0] == "slave", "Sentinel's failover")
+
+    def is_demoted():
+        # Sentinel closes every connection of the node that it demotes.
+        with suppress(redis.ConnectionError):
+            return site.command(old, 6379, "ROLE")[0] == "slave"
+        return False
+
+    wait_until(is_demoted, "Sentinel's failover")
     site.wait_until_healthy()
 
 
